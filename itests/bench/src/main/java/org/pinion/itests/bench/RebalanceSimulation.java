@@ -118,7 +118,7 @@ final class RebalanceSimulation implements PlacementView {
             long capacity = 2 * unit * (1 + i % 4);
             reports.add(new Participants.Report(peers.get(i), new PeerSpace(capacity, 0, 0, capacity), ""));
         }
-        return new PlanInput(new Participants(reports, 100), this, Set.of(), 0.05);
+        return new PlanInput(new Participants(reports, 100), this, Set.of(), 0.05, wanted -> Map.of());
     }
 
     /** The same pins on every call, through the merge of pins and sizes that a peer uses. */

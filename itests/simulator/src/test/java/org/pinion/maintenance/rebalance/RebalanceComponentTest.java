@@ -306,6 +306,7 @@ class RebalanceComponentTest {
         List<Cid> lost = first.node.copies.stream().limit(5).toList();
         lost.forEach(first.node.copies::remove);
         lost.forEach(first.node.pins::remove);
+        first.node.otherBytes = 5 * MB;
         request();
         cluster.settle();
 
@@ -338,13 +339,15 @@ class RebalanceComponentTest {
     }
 
     @Test
-    void anAutomaticRebalanceStartsOnlyBeyondTheThresholdAndReadsNothingWhileNothingChanges() {
+    void anAutomaticRebalanceStartsOnlyBeyondTheThresholdAndReadsNoPinWhileTheDisksAreEven() {
         addPins(80, second);
         cluster.section("maintenance.rebalance").putAll(Map.of("automatic", true, "check.interval", "5m"));
         restartAtFirst(Feature.REBALANCE);
         AtomicLong scans = first.countScans(Feature.REBALANCE);
         cluster.run(Duration.ofMinutes(6));
-        assertThat(scans.getAndSet(0)).isPositive();
+        addPins(1, first, second);
+        // Garbage makes no difference either.
+        first.node.otherBytes = 500 * MB;
         cluster.run(Duration.ofMinutes(25));
         assertThat(scans).hasValue(0);
         assertThat(status(second)).startsWith("No rebalance");

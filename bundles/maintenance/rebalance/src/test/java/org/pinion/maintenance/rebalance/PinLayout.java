@@ -50,6 +50,7 @@ final class PinLayout implements PlacementView {
     final Map<PeerId, Integer> regions = new HashMap<>();
     final Map<PeerId, String> refusals = new HashMap<>();
     final Set<PeerId> offline = new HashSet<>();
+
     final NavigableMap<Cid, Pin> pins = new TreeMap<>();
     final NavigableMap<Cid, Long> sizes = new TreeMap<>();
 
@@ -96,7 +97,8 @@ final class PinLayout implements PlacementView {
                 .map(peer -> new Participants.Report(peer, space(peer), refusals.getOrDefault(peer, "")))
                 .toList();
         return RebalancePlanner.plan(
-                new PlanInput(new Participants(reports, 100), this, Set.of(), TOLERANCE), this::sizedPins);
+                new PlanInput(new Participants(reports, 100), this, Set.of(), TOLERANCE, wanted -> Map.of()),
+                this::sizedPins);
     }
 
     private Cursor<SizedPin> sizedPins() {

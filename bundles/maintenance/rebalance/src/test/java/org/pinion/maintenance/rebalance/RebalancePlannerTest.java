@@ -101,6 +101,7 @@ class RebalancePlannerTest {
     void pinsOfUnknownSizeStayAndCountAsTypicalOnes() {
         cluster.addPins(100, 3 << 19, first);
         cluster.addPins(20, SizedPin.UNKNOWN, first);
+        cluster.garbage.put(first, GB);
 
         assertThat(cluster.plan().pins().unknownSize()).isEqualTo(20);
         assertThat(cluster.rebalance()).hasSize(60).allMatch(move -> move.bytes() > 0);

@@ -13,15 +13,12 @@
  */
 package org.pinion.maintenance.rebalance.plan;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.stream.IntStream;
-import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Pin;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One greedy pass over the pins. It reassigns at most one copy of each pin, from the fullest holder to the emptiest peer that
+ * One greedy pass over the pins. It reassigns at most one copy of each family, from the fullest holder to the emptiest peer that
  * may take it, and only if that peer ends up less full than the holder was. It keeps nothing but the bytes of each peer.
  */
 final class BalancingPass {
@@ -48,10 +45,11 @@ final class BalancingPass {
     }
 
     private final FillSurvey survey;
-    private final Participants peers;
+
     private final Kind kind;
     private final double margin;
-    private final double[] initialLoads;
+    private final @Nullable BalancingPass previous;
+    private final double[] overcounts;
     private final double[] loads;
     private final double[] smallestPin;
 
@@ -60,14 +58,15 @@ final class BalancingPass {
 
     private long reassigned;
 
-    /** A pairwise move must leave the target less full than the source was by the fraction {@code margin}. */
-    BalancingPass(FillSurvey survey, Kind kind, double margin, double[] initialLoads) {
+    /** Continues where a finished pass has ended. A pairwise move must leave the target less full than the source was by the fraction {@code margin}. */
+    BalancingPass(FillSurvey survey, Kind kind, double margin, @Nullable BalancingPass previous) {
         this.survey = survey;
         this.kind = kind;
         this.margin = kind.followsTargets ? 0 : margin;
-        this.initialLoads = initialLoads.clone();
-        peers = survey.input().participants();
-        loads = initialLoads.clone();
+        this.previous = previous;
+        Participants peers = survey.input().participants();
+        loads = previous == null ? survey.allocated() : previous.loads();
+        overcounts = previous == null ? survey.overcounts() : previous.overcounts.clone();
         smallestPin = new double[loads.length];
         if (kind == Kind.LARGE_TO_TARGETS) {
             Arrays.setAll(smallestPin, survey::largePinSize);
@@ -81,82 +80,65 @@ final class BalancingPass {
 
     /** This pass at its beginning. Given the same pins, it makes the same decisions. */
     BalancingPass restarted() {
-        return new BalancingPass(survey, kind, margin, initialLoads);
+        return new BalancingPass(survey, kind, margin, previous);
     }
 
-    /**
-     * Offers a movable pin.
-     *
-     * @param holders its holders after the earlier passes; changed in place
-     * @param changed whether an earlier pass has reassigned one of its copies
-     * @return whether this pass reassigned a copy
-     */
-    boolean offer(SizedPin sized, int[] holders, boolean changed) {
-        if (changed && !kind.revisits) {
-            return false;
+    /** Offers a family as the earlier passes have left it, and may reassign the copies of one holder. */
+    void offer(FamilyCopies copies) {
+        if (copies.isChanged() && !kind.revisits) {
+            return;
         }
-        double bytes = (double) sized.bytes();
-        int bestSlot = -1;
+        int bestSource = -1;
         int bestTarget = -1;
-        Pin pin = null;
-        for (int slot = 0; slot < holders.length; slot++) {
-            int source = holders[slot];
-            if (source >= 0 && mayGive(source, bytes) && (bestSlot < 0 || fill(source) > fill(holders[bestSlot]))) {
-                if (pin == null) {
-                    pin = changed ? withHolders(sized.pin(), holders) : sized.pin();
-                }
-                int target = emptiestTarget(pin, holders, source, bytes);
+        for (int source : copies.holders()) {
+            if (copies.isMovableFrom(source)
+                    && !survey.mayFreeNothing(copies.family(), source)
+                    && mayGive(source, copies.bytesOn(source))
+                    && (bestSource < 0 || fill(source) > fill(bestSource))) {
+                int target = emptiestTarget(copies, source);
                 if (target >= 0) {
-                    bestSlot = slot;
+                    bestSource = source;
                     bestTarget = target;
                 }
             }
         }
-        if (bestSlot < 0) {
-            return false;
+        if (bestSource < 0) {
+            return;
         }
-        loads[holders[bestSlot]] -= bytes;
-        loads[bestTarget] += bytes;
-        holders[bestSlot] = bestTarget;
+        double bytes = copies.bytesOn(bestSource);
+        loads[bestSource] -= freed(bestSource, bytes);
+        overcounts[bestSource] = Math.max(0, overcounts[bestSource] - bytes);
+        loads[bestTarget] += copies.cost(bestSource, bestTarget);
+        copies.reassign(bestSource, bestTarget);
         reassigned++;
         sortReceivers();
-        return true;
+    }
+
+    /** Any pin may be among those that share blocks unnoticed, so only what goes beyond the overcount is certain to be freed. */
+    private double freed(int source, double bytes) {
+        return Math.max(0, bytes - overcounts[source]);
     }
 
     private boolean mayGive(int source, double bytes) {
-        return !kind.followsTargets || (bytes >= smallestPin[source] && loads[source] - bytes >= survey.target(source));
+        return !kind.followsTargets
+                || (bytes >= smallestPin[source]
+                        && loads[source] - Math.max(1, freed(source, bytes)) >= survey.target(source));
     }
 
-    private int emptiestTarget(Pin pin, int[] holders, int source, double bytes) {
+    private int emptiestTarget(FamilyCopies copies, int source) {
         double ceiling = fill(source) / (1 + margin);
         for (int target : receivers) {
             if (fill(target) >= ceiling) {
                 break;
             }
-            double after = loads[target] + bytes;
+            double after = loads[target] + copies.cost(source, target);
             if (after <= (kind.followsTargets ? survey.target(target) : survey.limit(target))
                     && after / survey.capacity(target) < ceiling
-                    && indexOf(holders, target) < 0
-                    && survey.input()
-                            .rules()
-                            .permitsMove(
-                                    pin,
-                                    peers.get(source).id(),
-                                    peers.get(target).id())) {
+                    && copies.permitsMove(source, target)) {
                 return target;
             }
         }
         return -1;
-    }
-
-    private Pin withHolders(Pin pin, int[] holders) {
-        List<PeerId> allocations = new ArrayList<>(pin.allocations());
-        for (int slot = 0; slot < holders.length; slot++) {
-            if (holders[slot] >= 0) {
-                allocations.set(slot, peers.get(holders[slot]).id());
-            }
-        }
-        return pin.withAllocations(allocations);
     }
 
     /** An insertion sort, which is linear here because a move displaces only two peers. */
@@ -173,15 +155,6 @@ final class BalancingPass {
 
     private double fill(int peer) {
         return loads[peer] / survey.capacity(peer);
-    }
-
-    static int indexOf(int[] holders, int peer) {
-        for (int slot = 0; slot < holders.length; slot++) {
-            if (holders[slot] == peer) {
-                return slot;
-            }
-        }
-        return -1;
     }
 
     long reassigned() {

@@ -14,9 +14,14 @@
 package org.pinion.maintenance.rebalance.plan;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.internal.BlockSample;
 
 /**
  * What each peer holds and should hold, from one pass over the pins. Byte counts are doubles, which are exact up to 9 PB and
@@ -39,6 +44,9 @@ final class FillSurvey {
     private final double[][] movableBySize;
     private final long[] unknownCopies;
     private final long[] pinsBySize = new long[SIZE_CLASSES];
+    private final double[] overcounts;
+    private final Map<Cid, PinFamily> families;
+    private final Set<Cid> sampled;
     private double everywhereBytes;
     private long unknownEverywhere;
     private double movableBytes;
@@ -53,15 +61,26 @@ final class FillSurvey {
         allocated = new double[peers.count()];
         movableBySize = new double[peers.count()][SIZE_CLASSES];
         unknownCopies = new long[peers.count()];
+        overcounts = new double[peers.count()];
+        FamilyFinder finder = new FamilyFinder();
         for (SizedPin pin = cursor.next(); pin != null; pin = cursor.next()) {
             // The content of a meta pin is held by its shards.
             if (pin.pin().type() != PinType.META) {
                 count(pin);
+                finder.offer(pin);
             }
         }
+        families = finder.find(input.sampler());
+        sampled = finder.sampled();
+        families.values().stream().distinct().forEach(this::countOnce);
         double typical = medianSize();
         for (int peer = 0; peer < allocated.length; peer++) {
-            allocated[peer] += everywhereBytes + typical * (double) (unknownCopies[peer] + unknownEverywhere);
+            double known = allocated[peer] + everywhereBytes;
+            double stored = (double) peers.get(peer).stored();
+            // What a peer stores beyond its pins is not counted, because a source keeps a moved copy until it collects
+            // garbage.
+            allocated[peer] = Math.min(stored, known + typical * (double) (unknownCopies[peer] + unknownEverywhere));
+            overcounts[peer] = Math.max(0, known - stored);
         }
         targets = reachableShares();
     }
@@ -74,23 +93,66 @@ final class FillSurvey {
         pins++;
         unknownPins += unknown;
         pinsBySize[sizeClass] += 1 - unknown;
+        int[] holders = peers.holders(pin);
+        addBytes(sized, holders, bytes);
         if (pin.isEverywhere()) {
-            everywhereBytes += bytes;
             unknownEverywhere += unknown;
             return;
         }
         movingPins += PlanInput.isBeingMoved(pin) ? 1 : 0;
-        int[] holders = peers.holders(pin);
         degradedPins += PlanInput.hasAbsentHolder(holders) ? 1 : 0;
+        movableBytes += input.isMovable(sized, holders) ? bytes : 0;
+        for (int holder : holders) {
+            if (holder >= 0) {
+                unknownCopies[holder] += unknown;
+            }
+        }
+    }
+
+    private void addBytes(SizedPin sized, int[] holders, double bytes) {
+        if (sized.pin().isEverywhere()) {
+            everywhereBytes += bytes;
+            return;
+        }
         double movable = input.isMovable(sized, holders) ? bytes : 0;
-        movableBytes += movable;
         for (int holder : holders) {
             if (holder >= 0) {
                 allocated[holder] += bytes;
-                unknownCopies[holder] += unknown;
-                movableBySize[holder][sizeClass] += movable;
+                movableBySize[holder][sizeClass(sized.bytes())] += movable;
             }
         }
+    }
+
+    /** Replaces the sizes of a family's members by their distinct bytes on each holder. */
+    private void countOnce(PinFamily family) {
+        family.members().forEach(member -> addBytes(member, peers.holders(member.pin()), (double) -member.bytes()));
+        FamilyCopies copies = new FamilyCopies(input, family);
+        for (int holder : copies.holders()) {
+            if (holder >= 0) {
+                double bytes = copies.bytesOn(holder);
+                allocated[holder] += bytes;
+                movableBySize[holder][sizeClass((long) bytes)] += copies.isMovableFrom(holder) ? bytes : 0;
+            }
+        }
+    }
+
+    PinFamily familyOf(SizedPin sized) {
+        PinFamily family = families.get(sized.pin().cid());
+        return family == null ? new PinFamily(List.of(sized), Map.of()) : family;
+    }
+
+    /** Whether most bytes of a peer's pins are shared unnoticed and this pin may be one of them, so that its move would only add a copy. */
+    boolean mayFreeNothing(PinFamily family, int source) {
+        Pin pin = family.members().get(0).pin();
+        return overcounts[source] > allocated[source]
+                && family.members().size() == 1
+                && BlockSample.appliesTo(pin)
+                && !sampled.contains(pin.cid());
+    }
+
+    /** See {@link MovePlan.PeerFill#overcount}. */
+    double[] overcounts() {
+        return overcounts.clone();
     }
 
     private static int sizeClass(long bytes) {
@@ -117,7 +179,8 @@ final class FillSurvey {
         double low = 0;
         double high = 0;
         for (int peer = 0; peer < count; peer++) {
-            least[peer] = allocated[peer] - Arrays.stream(movableBySize[peer]).sum();
+            least[peer] = allocated[peer]
+                    - Math.max(0, Arrays.stream(movableBySize[peer]).sum() - overcounts[peer]);
             most[peer] = Math.min(limit(peer), least[peer] + movableBytes);
             high = Math.max(high, most[peer] / capacity(peer));
         }

@@ -13,8 +13,9 @@
  */
 package org.pinion.maintenance.rebalance.plan;
 
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.pinion.spi.placement.Move;
 
 /**
@@ -23,44 +24,25 @@ import org.pinion.spi.placement.Move;
  * reassign it. Not thread-safe.
  */
 public final class MoveGenerator {
-    private final PlanInput input;
+    private final FillSurvey survey;
     private final List<BalancingPass> passes;
+    private final Set<PinFamily> offered = new HashSet<>();
 
-    MoveGenerator(PlanInput input, List<BalancingPass> passes) {
-        this.input = input;
+    MoveGenerator(FillSurvey survey, List<BalancingPass> passes) {
+        this.survey = survey;
         this.passes = passes;
     }
 
-    /** The moves of the next pin, to be made one after the other. Offer every pin once, in the order of the CIDs. */
+    /** The moves of the next pin, or of its whole family if it is the first member. Offer every pin once, in the order of the CIDs. */
     public List<Move> movesOf(SizedPin sized) {
-        Participants peers = input.participants();
-        int[] before = peers.holders(sized.pin());
-        if (!input.isMovable(sized, before)) {
+        PinFamily family = survey.familyOf(sized);
+        if (sized.pin().isEverywhere() || (family.members().size() > 1 && !offered.add(family))) {
             return List.of();
         }
-        int[] after = before.clone();
-        boolean changed = false;
+        FamilyCopies copies = new FamilyCopies(survey.input(), family);
         for (BalancingPass pass : passes) {
-            changed |= pass.offer(sized, after, changed);
+            pass.offer(copies);
         }
-        if (!changed) {
-            return List.of();
-        }
-        List<Move> moves = new ArrayList<>(1);
-        for (int slot = 0; slot < before.length; slot++) {
-            if (BalancingPass.indexOf(after, before[slot]) < 0) {
-                // If a former holder took this place, it keeps its copy, and its own replacement takes this one.
-                int target = after[slot];
-                for (int i = 0; i < before.length && BalancingPass.indexOf(before, target) >= 0; i++) {
-                    target = after[BalancingPass.indexOf(before, target)];
-                }
-                moves.add(new Move(
-                        sized.pin().cid(),
-                        peers.get(before[slot]).id(),
-                        peers.get(target).id(),
-                        sized.bytes()));
-            }
-        }
-        return moves;
+        return copies.moves();
     }
 }

@@ -23,14 +23,15 @@ import org.pinion.spi.placement.PlacementView;
 /** The result of {@link RebalancePlanner}: what moves, and how full each peer is before and after. Immutable. */
 public final class MovePlan {
     /**
-     * The allocated bytes of one peer.
+     * What the pins of one peer take on its disk.
      *
      * @param peer the peer
      * @param before the bytes now
      * @param after the bytes after the moves
-     * @param share the bytes that it would have if all peers were equally full
+     * @param share the bytes that it would have if all peers were equally full after the moves
+     * @param overcount how much more its pins add up to than it stores, although no sample shows them to share blocks
      */
-    public record PeerFill(Participants.Participant peer, long before, long after, long share) {
+    public record PeerFill(Participants.Participant peer, long before, long after, long share, long overcount) {
         /** How far that many bytes are above the share, as a fraction of it; negative if they are below. */
         public double deviation(long bytes) {
             return (double) (bytes - share) / (double) Math.max(1, share);
@@ -77,7 +78,8 @@ public final class MovePlan {
         this.passes = List.copyOf(passes);
         this.work = work;
         double[] before = survey.allocated();
-        double ratio = Arrays.stream(before).sum()
+        double[] overcounts = survey.overcounts();
+        double ratio = Arrays.stream(after).sum()
                 / IntStream.range(0, before.length)
                         .mapToDouble(survey::capacity)
                         .sum();
@@ -86,7 +88,8 @@ public final class MovePlan {
                         survey.input().participants().get(peer),
                         (long) before[peer],
                         (long) after[peer],
-                        Math.round(ratio * survey.capacity(peer))))
+                        Math.round(ratio * survey.capacity(peer)),
+                        (long) overcounts[peer]))
                 .toList();
     }
 
@@ -130,6 +133,6 @@ public final class MovePlan {
     /** A new generator of all moves. It uses the plan's {@link PlacementView}, so only one may run at a time. */
     public MoveGenerator generator() {
         return new MoveGenerator(
-                survey.input(), passes.stream().map(BalancingPass::restarted).toList());
+                survey, passes.stream().map(BalancingPass::restarted).toList());
     }
 }

@@ -42,10 +42,11 @@ public final class Participants {
      *
      * @param id the peer
      * @param capacity in bytes; positive
+     * @param stored the most that its pins can take: what it stores and expects, or its capacity if it reports neither
      * @param available the bytes that it may receive
      * @param refusal why it receives nothing; empty if it may receive
      */
-    public record Participant(PeerId id, long capacity, long available, String refusal) {}
+    public record Participant(PeerId id, long capacity, long stored, long available, String refusal) {}
 
     /** The number of a live peer that does not take part. */
     static final int EXCLUDED = -1;
@@ -85,7 +86,13 @@ public final class Participants {
             } else {
                 long available = report.refusal().isEmpty() ? Math.min(capacity, space.available()) : 0;
                 numbers.put(report.id(), peers.size());
-                peers.add(new Participant(report.id(), capacity, available, report.refusal()));
+                long stored = space.used() + space.reserved();
+                peers.add(new Participant(
+                        report.id(),
+                        capacity,
+                        stored > 0 ? Math.min(stored, capacity) : capacity,
+                        available,
+                        report.refusal()));
             }
         }
     }

@@ -13,11 +13,15 @@
  */
 package org.pinion.maintenance.rebalance.plan;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.placement.PlacementView;
+import org.pinion.toolkit.internal.BlockSample;
 
 /**
  * Everything that a plan depends on besides the pins.
@@ -26,8 +30,14 @@ import org.pinion.spi.placement.PlacementView;
  * @param rules answers {@link PlacementView#permitsMove}; the filters have been applied to the participants
  * @param unmovable pins that stay where they are, for example because moving them has failed
  * @param tolerance how far a peer may be from its share, as a fraction of that share; positive
+ * @param sampler returns samples of as many of the given pins as it can; may block
  */
-public record PlanInput(Participants participants, PlacementView rules, Set<Cid> unmovable, double tolerance) {
+public record PlanInput(
+        Participants participants,
+        PlacementView rules,
+        Set<Cid> unmovable,
+        double tolerance,
+        Function<List<Pin>, Map<Cid, BlockSample>> sampler) {
     /** Copies the set. */
     public PlanInput {
         unmovable = Set.copyOf(unmovable);

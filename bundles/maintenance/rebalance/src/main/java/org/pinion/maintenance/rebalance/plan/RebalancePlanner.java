@@ -22,7 +22,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.Move;
 
 /**
- * Plans a rebalance in memory that depends only on the number of peers.
+ * Plans a rebalance in bounded memory.
  *
  * <p>A survey finds each peer's target. Greedy passes are then added until the peers are near their targets or no move helps.
  * One or two are usually enough. A pass does not remember its moves: each later reading of the pins repeats the earlier passes.
@@ -82,8 +82,8 @@ public final class RebalancePlanner {
 
     /** Ends at the first such move, so it reads all pins only if the plan is empty. */
     private boolean hasWorthwhileMove() {
-        BalancingPass probe = new BalancingPass(survey, BalancingPass.Kind.PAIRWISE, input.tolerance(), loads);
-        MoveGenerator generator = new MoveGenerator(input, List.of(probe));
+        BalancingPass probe = new BalancingPass(survey, BalancingPass.Kind.PAIRWISE, input.tolerance(), null);
+        MoveGenerator generator = new MoveGenerator(survey, List.of(probe));
         try (Cursor<SizedPin> cursor = pins.get()) {
             for (SizedPin pin = cursor.next(); pin != null; pin = cursor.next()) {
                 if (!generator.movesOf(pin).isEmpty()) {
@@ -97,11 +97,12 @@ public final class RebalancePlanner {
 
     /** Tries one more pass after the earlier ones, and keeps it if it reassigned anything. */
     private boolean addPass(BalancingPass.Kind kind) {
-        BalancingPass pass = new BalancingPass(survey, kind, input.tolerance() / 2, loads);
+        BalancingPass pass = new BalancingPass(
+                survey, kind, input.tolerance() / 2, passes.isEmpty() ? null : passes.get(passes.size() - 1));
         List<BalancingPass> chain = new ArrayList<>();
         passes.forEach(earlier -> chain.add(earlier.restarted()));
         chain.add(pass);
-        MoveGenerator generator = new MoveGenerator(input, chain);
+        MoveGenerator generator = new MoveGenerator(survey, chain);
         scans++;
         moves = 0;
         bytes = 0;

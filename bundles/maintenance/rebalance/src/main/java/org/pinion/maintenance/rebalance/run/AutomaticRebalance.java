@@ -18,11 +18,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.rebalance.plan.MovePlan;
+import org.pinion.maintenance.rebalance.plan.Participants;
 import org.pinion.spi.capacity.PeerSpace;
+import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.placement.ReplicaController;
+import org.pinion.toolkit.internal.DiskUse;
 import org.pinion.toolkit.job.JobRun;
 
 /** Requests a rebalance when a peer is beyond the threshold and a plan would help. For the step of {@link RebalanceJob}. */
@@ -52,7 +56,7 @@ final class AutomaticRebalance {
         if (parts.isControlling() && isQuiet(parts.controller().get())) {
             Map<PeerId, PeerSpace> present = planner.presentPeers();
             List<Object> cluster = fingerprint(settings, present);
-            if (!cluster.equals(checkedCluster)) {
+            if (!cluster.equals(checkedCluster) && !isEven(settings)) {
                 MovePlan plan = planner.plan(run::pause);
                 if (!plan.pins().lacksSizes()) {
                     if (plan.work().moves() > 0 && plan.deviationBefore() > settings.threshold()) {
@@ -63,6 +67,37 @@ final class AutomaticRebalance {
             }
         }
         return settings.checkInterval();
+    }
+
+    /** Whether the disks are even as they are, or without what must be garbage, such as the copies that the last rebalance moved away. */
+    private boolean isEven(RebalanceSettings settings) {
+        List<Participants.Participant> peers = planner.participants().peers();
+        DiskUse disks = parts.disks().get();
+        PeerSpaces spaces = parts.spaces().get();
+        ToLongFunction<PeerId> used =
+                peer -> spaces.of(peer).map(PeerSpace::used).orElse(0L);
+        return deviation(peers, used) <= settings.threshold()
+                || deviation(
+                                peers,
+                                peer -> Math.min(
+                                        used.applyAsLong(peer),
+                                        disks.allocatedBytes(peer, true).orElse(Long.MAX_VALUE)))
+                        <= settings.threshold();
+    }
+
+    /** The largest distance of a peer from its share, as a fraction of the share. */
+    private static double deviation(List<Participants.Participant> peers, ToLongFunction<PeerId> bytes) {
+        double fill = peers.stream()
+                        .mapToDouble(peer -> (double) bytes.applyAsLong(peer.id()))
+                        .sum()
+                / peers.stream().mapToDouble(peer -> (double) peer.capacity()).sum();
+        return fill == 0
+                ? 0
+                : peers.stream()
+                        .mapToDouble(peer ->
+                                Math.abs((double) bytes.applyAsLong(peer.id()) / (fill * (double) peer.capacity()) - 1))
+                        .max()
+                        .orElse(0);
     }
 
     /** Starts the interval anew, so that a rebalance does not follow another one, or a stop, at once. */

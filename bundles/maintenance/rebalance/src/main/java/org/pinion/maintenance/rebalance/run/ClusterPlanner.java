@@ -37,9 +37,10 @@ import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.DiskUse;
 import org.pinion.toolkit.job.Scan;
 
-/** Gives the planner this peer's view of the cluster. Any thread; blocks on the disk. */
+/** Gives the planner this peer's view of the cluster. Any thread; blocks on the disk and the network. */
 final class ClusterPlanner {
     private final RebalanceParts parts;
     private final Supplier<RebalanceSettings> settings;
@@ -60,9 +61,27 @@ final class ClusterPlanner {
      * @param pause waits before each batch of pins; if it returns false, planning ends with a {@link CancellationException}
      */
     MovePlan plan(Set<Cid> failedPins, Set<PeerId> failingTargets, Predicate<Duration> pause) {
-        RebalanceSettings current = settings.get();
+        DiskUse disks = parts.disks().get();
+        Map<PeerId, Long> stored = disks.storedBytes(stayingPeers());
         PlacementView view = parts.placement().get().view();
+        return RebalancePlanner.plan(
+                new PlanInput(
+                        participants(view, failingTargets, stored),
+                        view,
+                        failedPins,
+                        settings.get().tolerance(),
+                        disks::samples),
+                () -> SizedPin.merge(pins(pause), parts.sizes().get().list()));
+    }
+
+    /** The peers that would take part in a plan, by their last reports. */
+    Participants participants() {
+        return participants(parts.placement().get().view(), Set.of(), Map.of());
+    }
+
+    private Participants participants(PlacementView view, Set<PeerId> failingTargets, Map<PeerId, Long> stored) {
         PeerSpaces spaces = parts.spaces().get();
+
         List<Participants.Report> reports = stayingPeers().stream()
                 .map(peer -> new Participants.Report(
                         peer,
@@ -70,15 +89,22 @@ final class ClusterPlanner {
                         spaces.of(peer)
                                 .filter(space -> space.available() == 0
                                         || view.candidates().contains(peer))
+                                .map(space -> withStored(space, stored.getOrDefault(peer, 0L)))
                                 .orElse(null),
                         failingTargets.contains(peer)
                                 ? "received none of the copies that were moved to it"
                                 : view.refusal(peer, 0).orElse("")))
                 .toList();
-        Participants participants = new Participants(reports, current.maxCapacityRatio());
-        return RebalancePlanner.plan(
-                new PlanInput(participants, view, failedPins, current.tolerance()),
-                () -> SizedPin.merge(pins(pause), parts.sizes().get().list()));
+        return new Participants(reports, settings.get().maxCapacityRatio());
+    }
+
+    /** A report lacks the pins of the last seconds, which would look as if they shared their blocks with others. */
+    private static PeerSpace withStored(PeerSpace space, long stored) {
+        return new PeerSpace(
+                space.capacity(),
+                Math.max(space.used(), stored - space.reserved()),
+                space.reserved(),
+                space.highWater());
     }
 
     private Cursor<Pin> pins(Predicate<Duration> pause) {

@@ -16,11 +16,13 @@ package org.pinion.maintenance.rebalance.run;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -39,7 +41,10 @@ final class MoveQueue {
     private static final int MAX_FAILURES_IN_A_ROW = 8;
     private static final int FAILED_PLANS = 2;
 
-    private final Deque<Move> waiting = new ArrayDeque<>();
+    /** A move, and the CID that stands for the pins with which it moves. */
+    private record Waiting(Move move, Cid family) {}
+
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final Map<Cid, Move> inFlight = new HashMap<>();
     private final Map<Cid, Integer> pinFailures = new HashMap<>();
     private final Map<PeerId, Integer> failuresInARow = new HashMap<>();
@@ -51,27 +56,29 @@ final class MoveQueue {
         this.progress = progress;
     }
 
+    /** Adds the moves of one pin or family. They run one after the other, because each counts on the blocks of those before it. */
     synchronized void add(List<Move> moves) {
         if (!aborted) {
-            waiting.addAll(moves);
+            moves.forEach(move -> waiting.add(new Waiting(move, moves.get(0).cid())));
         }
     }
 
-    /** The next move of a pin that has none in flight. */
-    synchronized Optional<Move> take() {
-        for (Iterator<Move> moves = waiting.iterator(); moves.hasNext(); ) {
-            Move move = moves.next();
-            if (!inFlight.containsKey(move.cid())) {
+    /** The next move that is not delayed, of a family that has none in flight. */
+    synchronized Optional<Move> take(Predicate<Move> delayed) {
+        Set<Cid> passed = new HashSet<>();
+        for (Iterator<Waiting> moves = waiting.iterator(); moves.hasNext(); ) {
+            Waiting next = moves.next();
+            if (!inFlight.containsKey(next.family()) && passed.add(next.family()) && !delayed.test(next.move())) {
                 moves.remove();
-                inFlight.put(move.cid(), move);
-                return Optional.of(move);
+                inFlight.put(next.family(), next.move());
+                return Optional.of(next.move());
             }
         }
         return Optional.empty();
     }
 
     synchronized void finished(Move move, boolean moved) {
-        if (!inFlight.remove(move.cid(), move)) {
+        if (!inFlight.values().remove(move)) {
             return;
         }
         progress = progress.after(move, moved);

@@ -21,6 +21,7 @@ import java.util.function.Function;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.rebalance.plan.MovePlan;
 import org.pinion.maintenance.rebalance.plan.Participants;
+import org.pinion.toolkit.text.ReportTexts;
 
 /**
  * How even a plan leaves the peers, and what stands in the way, in words.
@@ -44,6 +45,10 @@ public record PlanAssessment(boolean even, String summary, List<String> obstacle
         List<String> notes = new ArrayList<>();
         for (MovePlan.PeerFill fill : plan.peers()) {
             Participants.Participant peer = fill.peer();
+            if ((double) fill.overcount() > tolerance * (double) fill.before()) {
+                notes.add(names.apply(peer.id()) + " stores " + ReportTexts.size(fill.overcount())
+                        + " less than its pins add up to, and it is unknown which of them share blocks");
+            }
             boolean lacksSpace = peer.available() < fill.share() - fill.before();
             if (fill.deviation(fill.after()) < -tolerance && lacksSpace) {
                 obstacles.add(names.apply(peer.id()) + " "

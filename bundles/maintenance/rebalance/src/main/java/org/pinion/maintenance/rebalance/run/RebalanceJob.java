@@ -204,7 +204,7 @@ public final class RebalanceJob implements MoveSource {
         if (!stored.state().isActive() || !stored.id().equals(current.status().id())) {
             return Optional.empty();
         }
-        Optional<Move> move = current.queue().take();
+        Optional<Move> move = current.take();
         if (move.isPresent() && current.queue().waiting() == MoveQueue.BATCH / 4) {
             refresh();
         }

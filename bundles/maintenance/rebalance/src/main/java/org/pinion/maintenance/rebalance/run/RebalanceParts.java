@@ -29,6 +29,7 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.DiskUse;
 import org.pinion.toolkit.job.Scan;
 import org.pinion.toolkit.query.Queries;
 
@@ -39,6 +40,7 @@ import org.pinion.toolkit.query.Queries;
  * @param state the pin set
  * @param sizes the sizes of pins
  * @param spaces the storage of peers
+ * @param disks what pins take on the disks
  * @param placement rules and filters
  * @param controller makes the moves
  * @param records keeps the request and the progress
@@ -52,6 +54,7 @@ public record RebalanceParts(
         Part<PinState> state,
         Part<PinSizes> sizes,
         Part<PeerSpaces> spaces,
+        Part<DiskUse> disks,
         Part<Placement> placement,
         Part<ReplicaController> controller,
         RebalanceRecords records,
@@ -66,6 +69,7 @@ public record RebalanceParts(
                 parts.of(PinState.class),
                 parts.of(PinSizes.class),
                 parts.of(PeerSpaces.class),
+                parts.of(DiskUse.class),
                 parts.of(Placement.class),
                 parts.of(ReplicaController.class),
                 new RebalanceRecords(parts),

@@ -29,7 +29,9 @@ import org.pinion.maintenance.rebalance.plan.SizedPin;
 import org.pinion.maintenance.rebalance.run.Rebalance.State;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
+import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.PinSizes;
+import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Scan;
@@ -47,6 +49,9 @@ final class RebalanceRun {
     /** How long the controller may deny having any move before those in flight are taken as lost. */
     static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
 
+    /** How long after the last move a target may still report space as reserved that its copies did not need. */
+    private static final Duration RESERVATION_TIMEOUT = Duration.ofMinutes(1);
+
     /** Bounds a rebalance that cannot catch up with new pins. */
     private static final int MAX_ROUNDS = 8;
 
@@ -57,6 +62,7 @@ final class RebalanceRun {
     private final Scan<Cid, Pin> pins;
     private final Set<PeerId> expectedPeers;
     private volatile Rebalance status;
+    private volatile long lastBusyNanos;
 
     private Set<PeerId> plannedPeers = Set.of();
     private @Nullable MoveGenerator generator;
@@ -74,6 +80,7 @@ final class RebalanceRun {
         this.planner = planner;
         this.nanoTime = nanoTime;
         this.expectedPeers = new TreeSet<>(expectedPeers);
+        lastBusyNanos = nanoTime.getAsLong();
         pins = parts.scans().get();
         queue = new MoveQueue(recorded.progress());
         status = recorded.with(State.RUNNING, "planning");
@@ -88,6 +95,17 @@ final class RebalanceRun {
         return queue;
     }
 
+    /** The next move. A target reserves the full size of each version that it fetches, so a move that lacks only such space waits. */
+    Optional<Move> take() {
+        PeerSpaces spaces = parts.spaces().now();
+        if (spaces == null || nanoTime.getAsLong() - lastBusyNanos > RESERVATION_TIMEOUT.toNanos()) {
+            return queue.take(move -> false);
+        }
+        return queue.take(move -> spaces.of(move.target())
+                .filter(space -> move.bytes() > space.available() && move.bytes() <= space.highWater() - space.used())
+                .isPresent());
+    }
+
     /** Does what can be done now. It may read the whole pin set. */
     void step(JobRun run) {
         if (!status.state().isActive()) {
@@ -96,6 +114,9 @@ final class RebalanceRun {
         try {
             ReplicaController controller = parts.controller().get();
             forgetLostMoves(controller);
+            if (queue.inFlight() > 0 || queue.waiting() == 0) {
+                lastBusyNanos = nanoTime.getAsLong();
+            }
             Optional<String> hold = controller.holdReason();
             if (hold.isPresent()) {
                 queue.forgetFailures();
