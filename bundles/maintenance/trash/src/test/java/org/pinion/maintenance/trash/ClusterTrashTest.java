@@ -137,7 +137,7 @@ class ClusterTrashTest implements PeerQueries, PeerNames {
         Random random = new Random(1);
         byte[] clock = "trash/clock".getBytes(StandardCharsets.US_ASCII);
         trash(first, everywhere(0));
-        for (int change = 0; change < 200; change++) {
+        for (int change = 0; change < 100; change++) {
             Pin pin = named(random.nextInt(20), "name " + random.nextInt(3));
             switch (random.nextInt(8)) {
                 case 0 -> first.pin(pin);

@@ -153,7 +153,7 @@ public final class BlockIndex {
     }
 
     /** Whether the blocks of a pin can be named without reading them. */
-    public boolean hasList(Cid root) {
+    boolean hasList(Cid root) {
         return lists.head(root) != null;
     }
 
@@ -194,7 +194,7 @@ public final class BlockIndex {
     }
 
     /** Visits the pins that contain a block, each at least once. Returns false if there may be others. */
-    public boolean forEachPin(Multihash block, Consumer<Root> visitor) {
+    boolean forEachPin(Multihash block, Consumer<Root> visitor) {
         boolean complete = isComplete();
         try {
             findPin(Cid.v1(Cid.RAW, block), root -> {

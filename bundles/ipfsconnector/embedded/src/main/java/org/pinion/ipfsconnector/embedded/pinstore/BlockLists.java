@@ -13,9 +13,9 @@
  */
 package org.pinion.ipfsconnector.embedded.pinstore;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,7 +65,9 @@ final class BlockLists {
         private final Root root;
         private final Purpose purpose;
         private final long id = ThreadLocalRandom.current().nextLong();
-        private final Set<Cid> tail = new HashSet<>();
+        /** Sorted, because the engines insert neighbouring keys faster. */
+        private final Set<Cid> tail = new TreeSet<>();
+
         private int pages;
 
         private Draft(Root root, Purpose purpose) {
