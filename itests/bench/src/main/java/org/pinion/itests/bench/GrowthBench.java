@@ -49,9 +49,7 @@ final class GrowthBench {
         for (int pins : ScaleOptions.GROWTH_PINS) {
             table.row("pin set", "pins", pins);
             Path place = folder.resolve("growth-" + pins);
-            try (ScaleCluster cluster = new ScaleCluster(place, PEERS, json -> {})) {
-                new PinLoader(cluster, new CostMeter(cluster, table), 0, pins).load();
-            }
+            PinLoader.loadFirst(pins, place, PEERS, table);
             // The round comes first, so that its start replays the write-ahead log of the load.
             try (ScaleCluster cluster = new ScaleCluster(place, PEERS, GrowthBench::shortenIntervals)) {
                 measureRound(cluster);

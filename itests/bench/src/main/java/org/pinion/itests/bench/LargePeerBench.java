@@ -36,10 +36,11 @@ final class LargePeerBench {
 
     void runWithPins() throws Exception {
         int pins = ScaleOptions.LARGE_PINS;
-        try (ScaleCluster cluster = open("large-" + pins)) {
+        String name = "large-" + pins;
+        PinLoader.loadFirst(pins, folder.resolve(name), 1, table);
+        try (ScaleCluster cluster = open(name)) {
             CostMeter meter = new CostMeter(cluster, table);
-            PinLoader content = new PinLoader(cluster, meter, 0, pins);
-            content.load();
+
             compareStarts(cluster, pins + " pins");
             table.row(
                     "disk for each pin, with its blocks",
@@ -58,7 +59,7 @@ final class LargePeerBench {
                     "    peak memory (VmHWM)",
                     "MB",
                     ProcessUse.megabytes(cluster.peer(0).pid(), "VmHWM"));
-            content.readBack();
+            new PinLoader(cluster, meter, 0, pins).readBack();
             cluster.stop();
         }
     }

@@ -60,6 +60,22 @@ final class PinLoader {
         progress = cluster.folder().resolve("loaded-from-" + first);
     }
 
+    /** Loads the first files with more memory and larger batches than a peer has by default, which saves CPU time. */
+    static void loadFirst(int count, Path folder, int peers, Table table) throws Exception {
+        try (ScaleCluster cluster = new ScaleCluster(folder, peers, json -> {
+            json.withObject("/pin_tracker/stateless").put("concurrent_pins", 512);
+            json.putObject("datastore")
+                    .putObject("rocksdb")
+                    .put("cache_bytes", (2L << 30) / peers)
+                    .put("write_buffer_bytes", 256 << 20)
+                    .put("max_open_files", 2000);
+        })) {
+            String options = "-Xms768m -Xmx768m -Xmn512m " + System.getenv().getOrDefault("PINION_JAVA_OPTS", "");
+            cluster.peers().forEach(peer -> peer.with("PINION_JAVA_OPTS", options));
+            new PinLoader(cluster, new CostMeter(cluster, table), 0, count).load();
+        }
+    }
+
     /** Loads what is missing. The peers are stopped before and after. */
     void load() throws Exception {
         if (Files.exists(progress) && loaded() == count) {
@@ -112,7 +128,7 @@ final class PinLoader {
         for (int from = loaded(); from < count; from += BATCH) {
             Files.writeString(progress, Integer.toString(from));
             int to = Math.min(count, from + BATCH);
-            bulk("pin", Arrays.stream(files, from, to).mapToObj(this::pinLine));
+            bulk("pin", IntStream.range(from, to).mapToObj(i -> pinLine(files[i], "file " + (first + i))));
             awaitPinned(files[to - 1]);
             if (to % PINS_PER_REPORT == 0) {
                 System.err.printf(
@@ -126,8 +142,8 @@ final class PinLoader {
         awaitFinished(first + count);
     }
 
-    private String pinLine(int file) {
-        return "{\"cid\":\"" + NumberedFiles.root(file).cid() + "\",\"name\":\"file " + file
+    private String pinLine(int file, String name) {
+        return "{\"cid\":\"" + NumberedFiles.root(file).cid() + "\",\"name\":\"" + name
                 + "\",\"replication_factor_min\":" + copies + ",\"replication_factor_max\":" + copies
                 + holders(file)
                         .mapToObj(peerIds::get)
