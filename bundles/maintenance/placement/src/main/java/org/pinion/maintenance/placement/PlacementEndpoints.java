@@ -21,7 +21,6 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -49,6 +48,7 @@ import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.job.GroupScans;
 import org.pinion.toolkit.job.Scan;
 
 /** The routes and commands {@code explain}, {@code placement} and {@code placement violations}. */
@@ -60,7 +60,7 @@ final class PlacementEndpoints implements EndpointProvider {
     private final PeerTags directory;
     private final Explainer explainer;
     private final Part<Placement> placement;
-    private final Supplier<Scan<Cid, Pin>> scans;
+    private final GroupScans scans;
     private final Part<PeerNames> names;
 
     PlacementEndpoints(Parts parts, Executors executors, RuleEngine engine, PeerTags directory) {
@@ -68,7 +68,7 @@ final class PlacementEndpoints implements EndpointProvider {
         this.directory = directory;
         explainer = new Explainer(parts, engine, directory);
         placement = parts.of(Placement.class);
-        scans = () -> Scan.ofPins(parts, executors);
+        scans = new GroupScans(parts, executors);
         names = parts.of(PeerNames.class);
     }
 
@@ -169,7 +169,8 @@ final class PlacementEndpoints implements EndpointProvider {
                             pin.cid(), pin.options().name(), found.kind().text(), found.describe(directory))));
             return rows.size() < limit;
         };
-        Scan<Cid, Pin> pins = scans.get();
+        Scan<Cid, Pin> pins = scans.pinsByCid(
+                group -> inspector.violation(scans.template(group)).isPresent());
         pins.seek(after.isEmpty() ? null : cid(after));
         while (!pins.advance(sink) && rows.size() < limit) {
             if (!Waits.pause(pins.next().delay().orElseThrow(), new CompletableFuture<>())) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -42,16 +43,17 @@ import org.pinion.spi.placement.MoveSource;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.placement.ReplicaController;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.job.GroupScans;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Scan;
 
 /**
  * Counts the pins that break their rules, and proposes moves for those that are spread unevenly. It has no timer: a request for
- * problems or metrics starts a check, which scans the pin set only after a relevant change. While a peer controls repairs, only
+ * problems or metrics starts a check, which reads the groups of pins only after a relevant change. While a peer controls repairs, only
  * that peer counts. Any thread.
  */
 final class ViolationJob implements PinsetListener, ProblemSource, FigureSource, MoveSource {
@@ -72,7 +74,7 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
     private final Part<PinSizes> sizes;
     private final Part<ReplicaController> controller;
     private final Part<EventLog> events;
-    private final Scan<Cid, Pin> pins;
+    private final GroupScans scans;
     private final Job job;
     private final LastingProblem violated;
     private final LastingProblem unknownTag;
@@ -83,10 +85,13 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
     /** The result of one scan. Only the queue changes once it is published. */
     private static final class Tally {
         final Map<Violation.Kind, Long> counts = new EnumMap<>(Violation.Kind.class);
-        final Queue<Cid> uneven = new LinkedBlockingQueue<>(MAX_QUEUED_MOVES);
+        final BlockingQueue<Cid> uneven = new LinkedBlockingQueue<>(MAX_QUEUED_MOVES);
         long withRules;
         long total;
         String example = "";
+        /** The CID of the example, which is the first that {@code placement violations} lists. */
+        @Nullable
+        Cid lowest;
     }
 
     ViolationJob(PeerId self, Parts parts, Executors executors, RuleEngine engine, PeerTags directory) {
@@ -98,12 +103,12 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
         sizes = parts.of(PinSizes.class);
         controller = parts.of(ReplicaController.class);
         events = parts.of(EventLog.class);
-        pins = Scan.ofPins(parts, executors);
+        scans = new GroupScans(parts, executors);
         violated = new LastingProblem("placement-violated", PATIENCE, executors);
         unknownTag = new LastingProblem("placement-tag-unknown", PATIENCE, executors);
         state.listen(() -> pinsChanged = true);
         job = Job.define("placement.violations", JobScope.EVERY_PEER, parts, executors)
-                .needs(state, placement)
+                .needs(state, parts.of(PinGroups.class), placement)
                 .debounce(MIN_PAUSE)
                 .paced(PAUSE_FACTOR, MAX_PAUSE)
                 .pausable()
@@ -146,8 +151,7 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
             scannedUnder = List.of();
             Tally found = new Tally();
             PinInspector inspector = new PinInspector(view, engine);
-            pins.seek(null);
-            if (pins.finish(run, pin -> count(pin, inspector, found))) {
+            if (scans.groups().finish(run, group -> count(group, inspector, found))) {
                 scannedUnder = conditions;
                 publish(found, controller.now());
             }
@@ -168,22 +172,29 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
         return conditions;
     }
 
-    private void count(Pin pin, PinInspector inspector, Tally found) {
+    private void count(PinGroups.Group group, PinInspector inspector, Tally found) {
+        Pin pin = scans.template(group.key());
         if (!engine.appliesTo(pin)) {
             return;
         }
-        found.withRules++;
+        found.withRules += group.pins();
         Violation violation = inspector.violation(pin).orElse(null);
         if (violation == null) {
             return;
         }
-        if (found.total++ == 0) {
-            String cause = violation.describe(directory);
-            found.example = pin.cid() + " (" + cause.substring(0, Math.min(cause.length(), 200)) + ")";
+        found.total += group.pins();
+        found.counts.merge(violation.kind(), group.pins(), Long::sum);
+        for (Pin first : scans.first(group.key(), 1)) {
+            if (found.lowest == null || first.cid().compareTo(found.lowest) < 0) {
+                String cause = violation.describe(directory);
+                found.lowest = first.cid();
+                found.example = first.cid() + " (" + cause.substring(0, Math.min(cause.length(), 200)) + ")";
+            }
         }
-        found.counts.merge(violation.kind(), 1L, Long::sum);
-        if (violation.kind() == Violation.Kind.UNEVEN) {
-            found.uneven.offer(pin.cid()); // a later scan finds those that do not fit
+        // A later check finds those that do not fit.
+        if (violation.kind() == Violation.Kind.UNEVEN && found.uneven.remainingCapacity() > 0) {
+            scans.first(group.key(), found.uneven.remainingCapacity())
+                    .forEach(uneven -> found.uneven.add(uneven.cid()));
         }
     }
 

@@ -28,6 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.itests.testkit.fakes.ScannedPinIndexes;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -42,6 +43,7 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
 
 /** Peers p1 (eu, ssd), p2 (eu, hdd), p3 (us, ssd), p4 without a region, and p5, which has reported no tags. */
@@ -60,6 +62,13 @@ final class TaggedCluster implements Monitor, PeerNames, PinState, PlacementView
         services.put(Monitor.class, this);
         services.put(PeerNames.class, this);
         services.put(PinState.class, this);
+        services.put(PinGroups.class, new ScannedPinIndexes(pins) {
+            @Override
+            public Cursor<PinGroups.Group> groups(PinGroups.@Nullable Key after) {
+                scans++;
+                return super.groups(after);
+            }
+        });
         services.put(Placement.class, () -> this);
         tag(1, "region=eu", "disk=ssd");
         tag(2, "region=eu", "disk=hdd");
@@ -167,8 +176,7 @@ final class TaggedCluster implements Monitor, PeerNames, PinState, PlacementView
 
     @Override
     public Cursor<Pin> list(@Nullable Cid after) {
-        scans++;
-        return Cursor.of(List.copyOf(pins.values()));
+        throw new AssertionError("the whole pin set is read");
     }
 
     @Override

@@ -51,7 +51,7 @@ class ViolationJobTest {
     }
 
     @Test
-    void thePinSetIsScannedOnlyAfterARelevantChange() {
+    void theGroupsAreReadOnlyAfterARelevantChange() {
         problemsLater();
         store(pin(1, "", 1));
         cluster.tag(1, "region=ap", "disk=ssd");
