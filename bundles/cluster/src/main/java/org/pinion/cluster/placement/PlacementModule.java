@@ -41,6 +41,7 @@ public final class PlacementModule {
 
     public void register(Registrations services) {
         allocator.register(services);
+        mover.survey().serve();
         services.add(ReplicaCheck.class, mover.survey());
 
         services.add(ReplicaMover.class, moves);

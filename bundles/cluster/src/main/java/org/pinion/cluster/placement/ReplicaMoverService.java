@@ -63,6 +63,11 @@ final class ReplicaMoverService implements ReplicaMover {
     }
 
     @Override
+    public List<CompletionStage<CopySurvey>> surveyAll(List<ReplicaMover.Question> questions) {
+        return mover.survey().askAll(questions);
+    }
+
+    @Override
     public CompletionStage<Optional<List<PeerId>>> move(
             Pin stored, List<PeerId> targets, int required, CopySurvey survey) {
         return mover.move(stored, checked(stored, targets), required, survey.states())

@@ -15,51 +15,46 @@ package org.pinion.cluster.placement;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.RpcFailures;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinInfo;
-import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.pintracker.PinReconciler;
-import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
-import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcMethods;
+import org.pinion.spi.placement.ReplicaMover;
 
 /** Asks peers whether they have a complete copy of a pin. Any thread; completions may run on an event loop. */
 final class ReplicaSurvey implements ReplicaCheck {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = CopyRequests.TIMEOUT.multipliedBy(2);
 
     private final PeerId self;
     private final Executors executors;
     private final Part<Monitor> monitor;
-    private final Part<RpcClient> rpc;
-    private final Part<PinTracker> tracker;
+    private final CopyRequests requests;
 
     ReplicaSurvey(LocalPeer peer) {
         self = peer.id();
         executors = peer.executors();
         monitor = peer.part(Monitor.class);
-        rpc = peer.part(RpcClient.class);
-        tracker = peer.part(PinTracker.class);
+        requests = new CopyRequests(peer);
+    }
+
+    /** Answers the surveys of other peers from now on. */
+    void serve() {
+        requests.serve();
     }
 
     /** The copies that a pin needs; one for a pin that is allocated everywhere. */
@@ -91,65 +86,50 @@ final class ReplicaSurvey implements ReplicaCheck {
 
     /** The state of each of the peers. The stage never fails, and peers without a valid ping are not waited for. */
     CompletionStage<CopySurvey> ask(Pin pin, Collection<PeerId> peers) {
-        Map<PeerId, PinInfo> reports = new ConcurrentHashMap<>();
-        CompletableFuture<?>[] calls = peers.stream()
-                .distinct()
-                .filter(this::isAlive)
-                .map(peer -> status(pin.cid(), peer)
-                        .handle((info, failure) -> info == null ? null : reports.put(peer, info))
-                        .toCompletableFuture())
-                .map(call -> ThreadClock.current().completeOnTimeout(call, TIMEOUT.multipliedBy(2)))
-                .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(calls).thenApply(done -> summarize(pin, peers, Map.copyOf(reports)));
+        return askAll(List.of(new ReplicaMover.Question(pin, List.copyOf(peers))))
+                .get(0);
     }
 
-    private CopySurvey summarize(Pin pin, Collection<PeerId> peers, Map<PeerId, PinInfo> reports) {
-        Map<PeerId, CopyState> states = new HashMap<>();
-        boolean confirmed = false;
-        boolean contradicted = false;
-        for (PeerId peer : peers) {
-            PinInfo info = reports.get(peer);
-            states.put(peer, state(pin, info));
-            if (info != null && !peer.equals(self) && info.status().status() != TrackerStatus.CLUSTER_ERROR) {
-                boolean same = isSameVersion(pin, info);
-                confirmed |= same;
-                contradicted |= !same;
+    /** As {@link #ask} for each question. */
+    List<CompletionStage<CopySurvey>> askAll(List<ReplicaMover.Question> questions) {
+        Set<PeerId> alive = new LinkedHashSet<>();
+        questions.forEach(question -> alive.addAll(question.peers()));
+        alive.removeIf(peer -> !isAlive(peer));
+        List<CompletionStage<CopySurvey>> surveys =
+                questions.stream().map(question -> add(question, alive)).toList();
+        alive.forEach(requests::flush);
+        return surveys;
+    }
+
+    private CompletionStage<CopySurvey> add(ReplicaMover.Question question, Set<PeerId> alive) {
+        Pin pin = question.pin();
+        Map<PeerId, CompletableFuture<CopyReport>> reports = new HashMap<>();
+        for (PeerId peer : question.peers()) {
+            if (!reports.containsKey(peer)) {
+                reports.put(
+                        peer,
+                        alive.contains(peer)
+                                ? requests.add(peer, pin.cid())
+                                : CompletableFuture.completedFuture(CopyReport.NONE));
             }
         }
-        return new CopySurvey(states, contradicted && !confirmed);
+        return ThreadClock.current()
+                .completeOnTimeout(
+                        CompletableFuture.allOf(reports.values().toArray(CompletableFuture<?>[]::new)), TIMEOUT)
+                .thenApply(done -> summarize(pin, reports));
     }
 
-    /** An older version of the pin may have been direct where this one is recursive. */
-    private static CopyState state(Pin pin, @Nullable PinInfo info) {
-        if (info == null || compareVersions(pin, info) < 0) {
-            return CopyState.UNKNOWN;
-        }
-        PeerPinStatus status = info.status();
-        return CopyState.of(status.status(), status.error(), status.attemptCount());
-    }
-
-    private static boolean isSameVersion(Pin pin, PinInfo info) {
-        return info.status().status() != TrackerStatus.UNPINNED
-                && compareVersions(pin, info) == 0
-                && Set.copyOf(info.allocations()).equals(Set.copyOf(pin.allocations()));
-    }
-
-    /** Negative if the report is about an older version; 0 if a timestamp is missing. RPC carries whole seconds only. */
-    private static int compareVersions(Pin pin, PinInfo info) {
-        Instant reported = info.created();
-        Instant expected = pin.timestamp();
-        return reported == null || expected == null || reported.getEpochSecond() <= 0
-                ? 0
-                : Long.compare(reported.getEpochSecond(), expected.getEpochSecond());
-    }
-
-    private CompletionStage<@Nullable PinInfo> status(Cid cid, PeerId peer) {
-        if (peer.equals(self)) {
-            return tracker.call(local -> PinReconciler.verifiedStatus(local, cid));
-        }
-        return rpc.call(client -> client.call(peer, RpcMethods.TRACKER_VERIFIED_STATUS, cid, TIMEOUT)
-                .exceptionallyCompose(failure -> RpcFailures.isUnknownMethod(failure)
-                        ? client.call(peer, RpcMethods.TRACKER_STATUS, cid, TIMEOUT)
-                        : CompletableFuture.failedFuture(failure)));
+    private CopySurvey summarize(Pin pin, Map<PeerId, CompletableFuture<CopyReport>> reports) {
+        Map<PeerId, CopyState> states = new HashMap<>();
+        List<CopyReport> ofOthers = new ArrayList<>();
+        reports.forEach((peer, call) -> {
+            CopyReport report = call.getNow(CopyReport.NONE);
+            states.put(peer, report.stateOf(pin));
+            if (report.checked() && !peer.equals(self)) {
+                ofOthers.add(report);
+            }
+        });
+        return new CopySurvey(
+                states, !ofOthers.isEmpty() && ofOthers.stream().noneMatch(report -> report.confirms(pin)));
     }
 }

@@ -35,6 +35,13 @@ public interface ReplicaMover {
     /** Asks peers for their copy of a pin. The stage never fails; peers that are offline or silent are {@code UNKNOWN}. */
     CompletionStage<CopySurvey> survey(Pin pin, Collection<PeerId> peers);
 
+    /** As {@link #survey} for many pins, with shared requests to each peer. The stages are in the order of the questions. */
+    default List<CompletionStage<CopySurvey>> surveyAll(List<Question> questions) {
+        return questions.stream()
+                .map(question -> survey(question.pin(), question.peers()))
+                .toList();
+    }
+
     /**
      * Takes a pin one step towards other allocations, and changes nothing else about it. Holders that may have the content
      * stay allocated after the targets until enough targets have a complete copy.
@@ -66,4 +73,17 @@ public interface ReplicaMover {
      * and for a peer that does not trust this one. Opening and reading block.
      */
     Cursor<Cid> retainedCopies(PeerId peer);
+
+    /**
+     * One pin of a survey.
+     *
+     * @param pin the stored version
+     * @param peers the peers to ask
+     */
+    record Question(Pin pin, List<PeerId> peers) {
+        /** Copies the peers. */
+        public Question {
+            peers = List.copyOf(peers);
+        }
+    }
 }

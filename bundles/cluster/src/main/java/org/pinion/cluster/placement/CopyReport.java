@@ -1,0 +1,84 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.placement;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.PeerPinStatus;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinInfo;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.placement.CopyState;
+
+/**
+ * What one peer reports about one pin, reduced to what a survey needs. It is part of the response to {@code pins.copies}.
+ *
+ * @param state the name of a {@link CopyState}
+ * @param checked false if the peer did not respond or could not ask its IPFS node
+ * @param listed whether the peer's pin set has the pin
+ * @param created the timestamp of its version in seconds since 1970; 0 if there is none
+ * @param holders a digest of the allocations of its version
+ */
+record CopyReport(String state, boolean checked, boolean listed, long created, long holders) {
+    static final CopyReport NONE = new CopyReport(CopyState.UNKNOWN.name(), false, false, 0, 0);
+
+    static CopyReport of(@Nullable PinInfo info) {
+        if (info == null) {
+            return NONE;
+        }
+        PeerPinStatus status = info.status();
+        Instant created = info.created();
+        return new CopyReport(
+                CopyState.of(status.status(), status.error(), status.attemptCount())
+                        .name(),
+                status.status() != TrackerStatus.CLUSTER_ERROR,
+                status.status() != TrackerStatus.UNPINNED,
+                created == null ? 0 : created.getEpochSecond(),
+                digest(info.allocations()));
+    }
+
+    /** The state of the copy. It is unknown for an older version, which may have been direct where this one is recursive. */
+    CopyState stateOf(Pin pin) {
+        for (CopyState known : CopyState.values()) {
+            if (known.name().equals(state) && compareVersions(pin) >= 0) {
+                return known;
+            }
+        }
+        return CopyState.UNKNOWN;
+    }
+
+    /** Whether the peer has this version of the pin. */
+    boolean confirms(Pin pin) {
+        return listed && compareVersions(pin) == 0 && holders == digest(pin.allocations());
+    }
+
+    /** Negative if the report is about an older version; 0 if a timestamp is missing. RPC carries whole seconds only. */
+    private int compareVersions(Pin pin) {
+        Instant expected = pin.timestamp();
+        return expected == null || created <= 0 ? 0 : Long.compare(created, expected.getEpochSecond());
+    }
+
+    private static long digest(List<PeerId> peers) {
+        long sum = 0;
+        for (PeerId peer : Set.copyOf(peers)) {
+            sum += ByteBuffer.wrap(Multihash.sha256(peer.bytes()).digest()).getLong();
+        }
+        return sum;
+    }
+}

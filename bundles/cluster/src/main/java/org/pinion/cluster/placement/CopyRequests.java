@@ -1,0 +1,206 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.placement;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.RpcFailures;
+import org.pinion.common.BoundedMap;
+import org.pinion.common.Waits;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.PinInfo;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.PinReconciler;
+import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.rpc.RpcClient;
+import org.pinion.spi.rpc.RpcMethods;
+import org.pinion.toolkit.query.Queries;
+import org.pinion.toolkit.query.Query;
+
+/**
+ * Asks peers about their copies in batches. A peer has one request in flight, and the CIDs that come up meanwhile share the next
+ * one, so no report is older than its question. Any thread; completions may run on an event loop.
+ */
+final class CopyRequests {
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Query<Request, Response> QUERY =
+            new Query<>("pins.copies", Request.class, Response.class, TIMEOUT);
+    private static final int MAX_BATCH = 256;
+    private static final int MAX_QUEUED = 4096;
+    private static final int MAX_PEERS = 10_000;
+    /**
+     * How long a peer is asked for each CID separately after a request has failed. It may lack the query or not trust this peer,
+     * and if it is silent, its timeouts must not add up.
+     */
+    private static final Duration UNBATCHED = Duration.ofSeconds(30);
+
+    private record Request(List<Cid> cids) {}
+
+    /** The reports are in the order of the CIDs. */
+    private record Response(List<CopyReport> copies) {}
+
+    private record Waiter(Cid cid, CompletableFuture<CopyReport> report) {}
+
+    private final PeerId self;
+    private final Executors executors;
+    private final Queries queries;
+    private final Part<PeerQueries> transport;
+    private final Part<RpcClient> rpc;
+    private final Part<PinTracker> tracker;
+    private final Map<PeerId, Queue<Waiter>> queued = new HashMap<>();
+    private final Set<PeerId> inFlight = new HashSet<>();
+    private final Map<PeerId, Long> failedNanos = new BoundedMap<>(MAX_PEERS, false);
+
+    CopyRequests(LocalPeer peer) {
+        self = peer.id();
+        executors = peer.executors();
+        queries = new Queries(peer.parts());
+        transport = peer.part(PeerQueries.class);
+        rpc = peer.part(RpcClient.class);
+        tracker = peer.part(PinTracker.class);
+    }
+
+    /** Answers the other peers from now on. */
+    void serve() {
+        queries.answer(QUERY, (caller, request) -> answer(request.cids));
+    }
+
+    private Response answer(List<Cid> cids) {
+        if (cids.size() > MAX_BATCH) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    QUERY.name() + " names " + cids.size() + " CIDs, and the limit is " + MAX_BATCH);
+        }
+        List<CompletableFuture<CopyReport>> reports =
+                cids.stream().map(cid -> askOne(self, cid)).toList();
+        Waits.await(CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new)), TIMEOUT, "checking copies");
+        return new Response(
+                reports.stream().map(report -> report.getNow(CopyReport.NONE)).toList());
+    }
+
+    /** Adds a question, which may wait for the next {@link #flush}. The future never fails. */
+    CompletableFuture<CopyReport> add(PeerId peer, Cid cid) {
+        Waiter waiter = new Waiter(cid, new CompletableFuture<>());
+        return !peer.equals(self) && transport.now() != null && offer(peer, waiter) ? waiter.report : askOne(peer, cid);
+    }
+
+    private synchronized boolean offer(PeerId peer, Waiter waiter) {
+        Long failed = failedNanos.get(peer);
+        if (failed != null && executors.nanoTime() - failed < UNBATCHED.toNanos()) {
+            return false;
+        }
+        Queue<Waiter> queue = queued.computeIfAbsent(peer, key -> new ArrayDeque<>());
+        return queue.size() < MAX_QUEUED && queue.add(waiter);
+    }
+
+    /** Sends the queued questions to a peer, unless the end of a request in flight will. */
+    void flush(PeerId peer) {
+        List<Waiter> batch = take(peer);
+        if (batch.size() == 1) {
+            Waiter only = batch.get(0);
+            var unused = askOne(peer, only.cid).thenAccept(report -> {
+                ended(peer, report.checked());
+                only.report.complete(report);
+            });
+        } else if (!batch.isEmpty()) {
+            var unused = queries.send(
+                            peer,
+                            QUERY,
+                            new Request(batch.stream().map(Waiter::cid).toList()))
+                    .thenAccept(outcome -> answered(
+                            peer,
+                            batch,
+                            outcome.response().map(Response::copies).orElse(List.of())));
+        }
+    }
+
+    private synchronized List<Waiter> take(PeerId peer) {
+        Queue<Waiter> queue = queued.get(peer);
+        if (queue == null || !inFlight.add(peer)) {
+            return List.of();
+        }
+        List<Waiter> batch = new ArrayList<>();
+        while (!queue.isEmpty() && batch.size() < MAX_BATCH) {
+            batch.add(queue.remove());
+        }
+        if (queue.isEmpty()) {
+            queued.remove(peer);
+        }
+        return batch;
+    }
+
+    private void answered(PeerId peer, List<Waiter> batch, List<CopyReport> reports) {
+        boolean valid = reports.size() == batch.size();
+        ended(peer, valid);
+        if (!valid) {
+            askEach(peer, batch);
+            return;
+        }
+        for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).report.complete(reports.get(i));
+        }
+    }
+
+    private void ended(PeerId peer, boolean succeeded) {
+        Collection<Waiter> unbatched = List.of();
+        synchronized (this) {
+            inFlight.remove(peer);
+            if (!succeeded) {
+                failedNanos.put(peer, executors.nanoTime());
+                unbatched = Objects.requireNonNullElse(queued.remove(peer), List.of());
+            }
+        }
+        askEach(peer, unbatched);
+        flush(peer);
+    }
+
+    private void askEach(PeerId peer, Collection<Waiter> waiters) {
+        for (Waiter waiter : waiters) {
+            var unused = askOne(peer, waiter.cid).thenAccept(waiter.report::complete);
+        }
+    }
+
+    private CompletableFuture<CopyReport> askOne(PeerId peer, Cid cid) {
+        return status(peer, cid).handle((info, failure) -> CopyReport.of(info)).toCompletableFuture();
+    }
+
+    private CompletionStage<@Nullable PinInfo> status(PeerId peer, Cid cid) {
+        if (peer.equals(self)) {
+            return tracker.call(local -> PinReconciler.verifiedStatus(local, cid));
+        }
+        return rpc.call(client -> client.call(peer, RpcMethods.TRACKER_VERIFIED_STATUS, cid, TIMEOUT)
+                .exceptionallyCompose(failure -> RpcFailures.isUnknownMethod(failure)
+                        ? client.call(peer, RpcMethods.TRACKER_STATUS, cid, TIMEOUT)
+                        : CompletableFuture.failedFuture(failure)));
+    }
+}
