@@ -29,13 +29,16 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.common.RepairSettings;
+import org.pinion.spi.Metric;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.query.PeerNames;
 
 /** Follows the members, and takes {@link ClusterSnapshot}s of them. Every peer does, so that a successor knows the past. */
 public final class ClusterWatch {
+    private static final String PING = "ping";
     /** A peer that has just started gives the others this many ping intervals to be heard. */
     private static final int PINGS_UNTIL_HEARD = 4;
 
@@ -53,6 +56,7 @@ public final class ClusterWatch {
 
     private final Map<PeerId, PeerAbsence> absences = new HashMap<>();
     private Map<PeerId, Duration> graceLeft = Map.of();
+    private boolean awaitsPings;
     private volatile long distrustEndNanos;
 
     /** For one lane. */
@@ -84,9 +88,17 @@ public final class ClusterWatch {
                 filter(Set.copyOf(source.members()), peer -> !live.contains(peer) && !source.isAlive(peer));
         discounted.retainAll(offline);
         Set<PeerId> watched = union(union(holders, writers), offline);
-        Set<PeerId> lost = account(watched, live, online, settings, config.settings());
+        Map<PeerId, Duration> left = account(watched, live, online, settings, config.settings());
         Set<PeerId> voters = voters(holders, union(writers, offline), live, leaving, settings);
         Set<PeerId> missing = filter(voters, peer -> !live.contains(peer));
+        Set<PeerId> overdue = filter(left.keySet(), peer -> Duration.ZERO.equals(left.get(peer)));
+        Set<PeerId> unconfirmed = 2 * missing.size() < voters.size()
+                ? filter(overdue, peer -> !live.contains(peer) && !isLossConfirmed(peer, voters, live))
+                : Set.of();
+        unconfirmed.forEach(peer -> left.put(peer, config.settings().monitorPingInterval()));
+        graceLeft = Map.copyOf(left);
+        awaitsPings = !unconfirmed.isEmpty();
+        Set<PeerId> lost = filter(overdue, peer -> !unconfirmed.contains(peer));
         return new ClusterSnapshot(
                 controller,
                 live,
@@ -104,8 +116,37 @@ public final class ClusterWatch {
                 suspension(settings));
     }
 
-    /** Updates the absences, and returns the peers whose grace period is over. */
-    private Set<PeerId> account(
+    /**
+     * Whether a majority has been heard since a peer's ping expired. A valid ping alone does not show that: after a partition, the
+     * pings of the other side expire one by one.
+     */
+    private boolean isLossConfirmed(PeerId peer, Set<PeerId> voters, Set<PeerId> live) {
+        Monitor monitor = parts.monitor.now();
+        if (monitor == null) {
+            return false;
+        }
+        long now = Metric.unixNanos(parts.executors.clock().instant());
+        long expired = monitor.latest(PING, peer)
+                .map(Metric::expireUnixNanos)
+                .filter(expiry -> expiry <= now)
+                .orElse(0L);
+        Set<PeerId> heard = filter(
+                voters,
+                voter -> voter.equals(parts.self)
+                        || (live.contains(voter)
+                                && monitor.latest(PING, voter)
+                                        .filter(ping -> ping.receivedUnixNanos() >= expired)
+                                        .isPresent()));
+        return 2 * heard.size() > voters.size();
+    }
+
+    /** Whether the last snapshot lacked only the pings that confirm a loss. */
+    public boolean awaitsPings() {
+        return awaitsPings;
+    }
+
+    /** Updates the absences, and returns what is left of the grace period of each offline peer. */
+    private Map<PeerId, Duration> account(
             Set<PeerId> watched,
             Set<PeerId> live,
             Set<PeerId> online,
@@ -125,8 +166,7 @@ public final class ClusterWatch {
                 left.put(peer, longer(Duration.ZERO, grace.minus(absence.downtime())));
             }
         }
-        graceLeft = Map.copyOf(left);
-        return filter(left.keySet(), peer -> Duration.ZERO.equals(left.get(peer)));
+        return left;
     }
 
     private PeerAbsence absence(PeerId peer) {
