@@ -76,6 +76,8 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** Applies to the peers that start afterwards. */
     public boolean repinning = true;
+    /** Under CRDT, the conditional writes of a peer within this time share a commit. */
+    public Duration commitTime = Duration.ZERO;
 
     final EventLoop loop;
     final Path folder;

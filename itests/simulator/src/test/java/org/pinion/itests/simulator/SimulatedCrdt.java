@@ -13,7 +13,9 @@
  */
 package org.pinion.itests.simulator;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -41,6 +43,7 @@ import org.pinion.state.PinStateComponent;
 /** The real replica of the Merkle-CRDT, whose nodes travel through a {@link ReplicationLog}. */
 final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster {
     private final Replica replica;
+    private final Map<SetKey, PinOperation> group = new LinkedHashMap<>();
 
     SimulatedCrdt(SimulatedProcess process, PinStateComponent state) {
         super(process, state);
@@ -60,8 +63,23 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster {
     @Override
     CompletionStage<Boolean> log(PinWrite write) {
         PinOperation operation = PinOperation.of(write, codec);
-        announce(replica.commit(List.of(operation)));
-        return CompletableFuture.completedFuture(operation.isAccepted());
+        if (group.containsKey(operation.key())) {
+            commitGroup();
+        }
+        group.put(operation.key(), operation);
+        if (cluster.commitTime.isZero()) {
+            commitGroup();
+        } else if (group.size() == 1) {
+            process.schedule(cluster.commitTime, this::commitGroup);
+        }
+        return operation.done().thenApply(done -> operation.isAccepted());
+    }
+
+    private void commitGroup() {
+        List<PinOperation> operations = List.copyOf(group.values());
+        group.clear();
+        announce(replica.commit(operations));
+        operations.forEach(operation -> operation.done().complete(null));
     }
 
     @Override

@@ -49,6 +49,7 @@ record SimulatedDisk(SimulatedProcess process) implements Datastore {
         }
         if (!batch.isEmpty()) {
             process.peer.diskWrites++;
+            process.peer.bytesWritten += batch.bytes();
             process.peer.fsyncs += durability == Durability.SYNC ? 1 : 0;
         }
         process.peer.disk.write(batch, durability);

@@ -66,6 +66,7 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
     public long otherBytes;
 
     public int measurements;
+    public int fetches;
 
     private final SimulatedPeer peer;
     private final SimulatedContent content;
@@ -107,6 +108,7 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
     public CompletableFuture<Void> pin(Pin pin) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (!has(pin)) {
+            fetches++;
             fetching.put(pin.cid(), 0L);
             done.whenComplete((pinned, error) -> fetching.remove(pin.cid()));
         }

@@ -89,7 +89,8 @@ public final class SimulatedPeer {
 
     public long calls;
 
-    long diskWrites;
+    public long diskWrites;
+    public long bytesWritten;
     long fsyncs;
 
     public final Datastore disk = new TrackerFakes.Store();

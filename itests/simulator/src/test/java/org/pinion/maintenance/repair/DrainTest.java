@@ -21,6 +21,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
@@ -28,6 +31,11 @@ import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.json.model.repair.PeerState;
+import org.pinion.maintenance.repair.common.RepairParts;
+import org.pinion.maintenance.repair.drain.DrainAudit;
+import org.pinion.maintenance.repair.peers.ClusterSnapshot;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.consensus.Consensus;
@@ -37,8 +45,10 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.Placement;
+import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.state.PinGroups;
 
 /** A peer is reported as safe to remove exactly when no pin depends on it. */
 class DrainTest extends RepairFixture {
@@ -307,5 +317,54 @@ class DrainTest extends RepairFixture {
         cluster.run(Duration.ofSeconds(2));
         assertThat(isHealed()).isTrue();
         assertThat(node(2).copies).isEmpty();
+    }
+
+    @Test
+    void peersThatCannotBeAskedInBatchesAreAskedForEachPin() {
+        start(3);
+        pins(20, 1, 2);
+        cluster.peers.forEach(peer -> peer.override(
+                PeerQueries.class,
+                "call",
+                query -> CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, "no queries"))));
+        drain(2);
+        cluster.runUntil(MINUTE, () -> isHealed() && node(2).copies.isEmpty());
+    }
+
+    @Test
+    void aSilentHolderDoesNotHoldUpTheMovesOfOtherPins() {
+        start(4);
+        pins(2, 2, 3);
+        List<Cid> others = pins(2, 1, 2);
+        cluster.run(Duration.ofSeconds(10));
+        cluster.partition(3);
+        drain(2);
+        cluster.runUntil(
+                Duration.ofSeconds(3),
+                () -> others.stream().noneMatch(cid -> allocations(cid).contains(2)));
+    }
+
+    @Test
+    void anAuditSeesAPinThatChangesToAGroupThatItHasPassed() {
+        start(3);
+        SimulatedPeer auditor = cluster.peer(1);
+        PinGroups real = auditor.get(PinGroups.class);
+        AtomicBoolean first = new AtomicBoolean(true);
+        auditor.override(PinGroups.class, "groups", after -> {
+            List<PinGroups.Group> before = SimulatedCluster.drain(real.groups((PinGroups.Key) after[0]));
+            if (first.getAndSet(false)) {
+                pin(1, 1, 2);
+                cluster.runUntil(MINUTE, cluster::isConverged);
+            }
+            return Cursor.of(before);
+        });
+        RepairParts parts = new RepairParts(auditor.id, auditor.process().executors(), auditor.process().parts);
+        try (DrainAudit audit = new DrainAudit(
+                parts, cluster.peer(2).id, ClusterSnapshot.EMPTY, new DrainAudit.Scope(Set.of(), false, Set.of()))) {
+            while (audit.advance()) {
+                cluster.run(audit.delay());
+            }
+            assertThat(audit.remaining()).isOne();
+        }
     }
 }

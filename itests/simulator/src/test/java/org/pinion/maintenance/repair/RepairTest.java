@@ -43,12 +43,28 @@ import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.MoveSource;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
+import org.pinion.spi.state.PinGroups;
 
 /** Lost, full and failing holders are replaced, within the brakes. */
 class RepairTest extends RepairFixture {
     private void startWithoutGrace(int peers) {
         section.put("grace.period", "0s");
         start(peers);
+    }
+
+    /** How often a peer's controller reads the groups of pins from now on. */
+    private AtomicLong countCensuses(int index) {
+        PinGroups real = cluster.peer(index).get(PinGroups.class);
+        AtomicLong count = new AtomicLong();
+        cluster.peer(index).override(PinGroups.class, "groups", after -> {
+            if (StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getClassName().contains(".repair.control.")))) {
+                count.incrementAndGet();
+            }
+            return real.groups((PinGroups.Key) after[0]);
+        });
+        return count;
     }
 
     /** The writes that reach the first peer from now on. */
@@ -206,9 +222,7 @@ class RepairTest extends RepairFixture {
 
     @Test
     void theMinorityMovesNothingEvenAfterARestart() {
-        // The grace period covers the moment in which only some of the pings have expired.
-        section.put("grace.period", "10s");
-        start(5);
+        startWithoutGrace(5);
         pins(5, 0, 2);
         cluster.run(MINUTE);
         long writes = cluster.peer(0).pinWrites;
@@ -223,10 +237,24 @@ class RepairTest extends RepairFixture {
     }
 
     @Test
+    void theMinorityMovesNothingWhileOnlySomePingsHaveExpired() {
+        cluster.section("monitor.pubsubmon").put("check.interval", "200ms");
+        startWithoutGrace(3);
+        cluster.run(Duration.ofSeconds(3));
+        start(2);
+        pins(1, 0, 2);
+        pins(1, 0, 3);
+        cluster.run(Duration.ofSeconds(31));
+        long writes = cluster.peer(0).pinWrites;
+
+        cluster.partition(0, 1);
+        cluster.run(MINUTE);
+        assertThat(cluster.peer(0).pinWrites).isEqualTo(writes);
+    }
+
+    @Test
     void whenMostPeersVanishTheOperatorRetiresThem() {
-        // Their pings expire one by one, so without a grace period the first is replaced while a majority seems live.
-        section.put("grace.period", "10s");
-        start(5);
+        startWithoutGrace(5);
         Cid cid = pin(2, 2, 0, 2);
         cluster.run(MINUTE);
         IntStream.of(2, 3, 4).forEach(index -> cluster.peer(index).kill());
@@ -346,10 +374,10 @@ class RepairTest extends RepairFixture {
         start(3);
         // The exchange of sizes makes calls of its own.
         cluster.peers.forEach(peer -> peer.process().stop(Feature.SIZES));
-        AtomicLong scans = cluster.peer(0).countScans(Feature.REPAIR);
+        AtomicLong scans = countCensuses(0);
         // Any peer may control for a moment at its start, until the offers of the others arrive.
         cluster.peer(1).calls = 0;
-        AtomicLong otherScans = cluster.peer(1).countScans(Feature.REPAIR);
+        AtomicLong otherScans = countCensuses(1);
         pins(10, 0, 1, 2);
         cluster.run(MINUTE);
         assertThat(scans.getAndSet(0)).isPositive();

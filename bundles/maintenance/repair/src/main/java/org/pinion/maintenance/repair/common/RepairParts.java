@@ -24,7 +24,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.capacity.PeerSpaces;
+import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
@@ -39,12 +39,14 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.state.PinChanges;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.job.GroupScans;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobBuilder;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.Scan;
 import org.pinion.toolkit.query.Queries;
 import org.slf4j.LoggerFactory;
 
@@ -62,9 +64,14 @@ public final class RepairParts {
     public final Part<Placement> placement;
     public final Queries queries;
     public final Part<PeerNames> names;
+    public final Part<Allocator> allocator;
+    public final Part<PinGroups> groups;
+    public final Part<PinChanges> changes;
+    public final GroupScans scans;
+    public final CopySpace space;
     private final Parts parts;
     private final Part<PinSizes> sizes;
-    private final Part<PeerSpaces> spaces;
+
     private final Part<EventLog> events;
     private final Guards guards;
 
@@ -83,7 +90,11 @@ public final class RepairParts {
         queries = new Queries(parts);
         names = parts.of(PeerNames.class);
         sizes = parts.of(PinSizes.class);
-        spaces = parts.of(PeerSpaces.class);
+        allocator = parts.of(Allocator.class);
+        groups = parts.of(PinGroups.class);
+        changes = parts.of(PinChanges.class);
+        scans = new GroupScans(parts, executors);
+        space = new CopySpace(parts);
         events = parts.of(EventLog.class);
         guards = new Guards(parts);
     }
@@ -91,11 +102,6 @@ public final class RepairParts {
     /** Begins the definition of a job that ends with the bundle. */
     public JobBuilder job(String name, JobScope scope) {
         return Job.define(name, scope, parts, executors);
-    }
-
-    /** A new scan of the pin set. */
-    public Scan<Cid, Pin> scan() {
-        return Scan.ofPins(parts, executors);
     }
 
     /** The stored version of a pin. Only the expiry job decides that a pin has expired, so it needs its copies until it is removed. */
@@ -112,14 +118,6 @@ public final class RepairParts {
     public long size(Cid cid) {
         PinSizes known = sizes.now();
         return known == null ? 0 : known.size(cid).orElse(0);
-    }
-
-    /** Reserves space for a copy that is being allocated. */
-    public void reserve(PeerId peer, Cid cid, long bytes) {
-        PeerSpaces known = spaces.now();
-        if (known != null && bytes > 0) {
-            known.reserve(peer, cid, bytes);
-        }
     }
 
     /** The name of a peer, or its ID. */

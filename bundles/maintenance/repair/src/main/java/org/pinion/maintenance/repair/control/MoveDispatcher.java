@@ -34,6 +34,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.MoveSource;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.text.ReportTexts;
@@ -42,7 +43,7 @@ import org.pinion.toolkit.text.ReportTexts;
  * Finds the pins that need a move and starts them, the most urgent first, and then the proposals of the sources. It exists
  * while this peer has something to control. Owned by the controller's lane.
  */
-final class MoveDispatcher {
+final class MoveDispatcher implements WorkQueue.Triage {
     private final RepairParts parts;
     private final MovesJob moves;
     private final Drains drains;
@@ -72,7 +73,7 @@ final class MoveDispatcher {
         this.moves = moves;
         this.drains = drains;
         this.cluster = cluster;
-        queue = new WorkQueue(parts);
+        queue = new WorkQueue(parts, this);
         scans = new ScanSchedule(parts.executors::nanoTime);
     }
 
@@ -96,6 +97,11 @@ final class MoveDispatcher {
         if (need != null && !queue.offer(need, pin.cid())) {
             scans.retry();
         }
+    }
+
+    @Override
+    public @Nullable PinNeed need(Pin pin) {
+        return need(pin, Map.of());
     }
 
     /** A peer that is not the controlling one only runs the drains that it alone knows of. */
@@ -127,8 +133,8 @@ final class MoveDispatcher {
         PinsetCensus running = census;
         if (running != null) {
             if (running.advance(cluster.get(), moves.view())) {
-                run.progress(ReportTexts.pins(running.pins.count()) + " counted");
-                return running.pins.next();
+                run.progress(ReportTexts.count(running.groups.count(), "group") + " of pins counted");
+                return running.groups.next();
             }
             counted(running);
             return Next.NOW;
@@ -189,34 +195,63 @@ final class MoveDispatcher {
 
     /** Starts moves as far as the limits allow; returns when to go on if it has to read the pin set first. */
     private Next startQueued() {
-        for (PinNeed need = queue.mostUrgent(); need != null && moves.hasCapacity(); need = queue.mostUrgent()) {
+        for (PinNeed need = queue.mostUrgent(); need != null && moves.canPrepare(); need = queue.mostUrgent()) {
             if (need == PinNeed.NO_COPY && !moves.hasCapacityWithoutSource()) {
                 break;
             }
             Cid cid = queue.poll(need);
             if (cid == null) {
-                return queue.read(need, pin -> need(pin, Map.of()), this::isWorkable);
+                long began = parts.executors.nanoTime();
+                Next next = queue.read(need);
+                scans.read(parts.executors.nanoTime() - began);
+                return next;
             }
             moves.start(cid, need);
         }
         return Next.IDLE;
     }
 
-    /** Saves the survey of a pin for which nothing could be done. */
-    private boolean isWorkable(Pin pin) {
-        ClusterSnapshot now = cluster.get();
-        long usable = pin.allocations().stream()
-                .filter(holder -> now.isSettled(holder) && moves.view().permits(pin, holder))
-                .count();
-        if (usable >= PinNeed.wanted(pin) || moves.hasTarget(pin)) {
+    @Override
+    public boolean isWorkable(PinGroups.Group group, Pin template) {
+        if (canBePlaced(template, 0) || hasHolderToDrop(template)) {
             return true;
         }
-        if (usable < PinNeed.min(pin)) {
-            unplaceableNow++;
+        parts.scans.first(group.key(), 1).forEach(pin -> countUnplaceable(pin, group.pins()));
+        return false;
+    }
+
+    @Override
+    public boolean isWorkable(Pin pin) {
+        if (canBePlaced(pin, parts.size(pin.cid()))) {
+            return true;
+        }
+        countUnplaceable(pin, 1);
+        // A peer without room for the whole pin may have most of its blocks, which the move finds out.
+        return canBePlaced(pin, 0) || hasHolderToDrop(pin);
+    }
+
+    private boolean canBePlaced(Pin pin, long bytes) {
+        return usableHolders(pin) >= PinNeed.wanted(pin) || moves.targets.hasTarget(pin, bytes);
+    }
+
+    private long usableHolders(Pin pin) {
+        return pin.allocations().stream()
+                .filter(holder ->
+                        cluster.get().isSettled(holder) && moves.view().permits(pin, holder))
+                .count();
+    }
+
+    private boolean hasHolderToDrop(Pin pin) {
+        return pin.allocations().stream()
+                .anyMatch(holder ->
+                        cluster.get().isEvacuating(holder) || !moves.view().permits(pin, holder));
+    }
+
+    private void countUnplaceable(Pin pin, long pins) {
+        if (usableHolders(pin) < PinNeed.min(pin)) {
+            unplaceableNow += pins;
             example = pin.cid().toString();
         }
-        return pin.allocations().stream()
-                .anyMatch(holder -> now.isEvacuating(holder) || !moves.view().permits(pin, holder));
     }
 
     private void startProposals(MoveSource source) {

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.drain.DrainReport;
@@ -26,9 +25,10 @@ import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.spi.Pin;
 import org.pinion.spi.placement.PlacementView;
+import org.pinion.spi.state.PinGroups;
 import org.pinion.toolkit.job.Scan;
 
-/** Counts what the pins need, in batches and without keeping any of them. Owned by the controller's lane. */
+/** Counts what the pins need, from the totals of their groups. Owned by the controller's lane. */
 final class PinsetCensus {
     private static final int MAX_HOLDERS = 10_000;
 
@@ -48,19 +48,19 @@ final class PinsetCensus {
     long busyNanos;
 
     private final RepairParts parts;
-    final Scan<Cid, Pin> pins;
+    final Scan<PinGroups.Key, PinGroups.Group> groups;
 
     PinsetCensus(RepairParts parts) {
         this.parts = parts;
-        pins = parts.scan();
+        groups = parts.scans.groups();
     }
 
     /** Counts the next batch; returns false at the end. */
     boolean advance(ClusterSnapshot cluster, PlacementView view) {
         long began = parts.executors.nanoTime();
-        boolean more = !pins.advance(pin -> {
-            if (PinNeed.isMovable(pin)) {
-                count(pin, cluster, view);
+        boolean more = !groups.advance(group -> {
+            if (!group.key().isEverywhere()) {
+                count(parts.scans.template(group.key()), group.pins(), cluster, view);
             }
             return true;
         });
@@ -68,20 +68,20 @@ final class PinsetCensus {
         return more;
     }
 
-    private void count(Pin pin, ClusterSnapshot cluster, PlacementView view) {
+    private void count(Pin pin, long pins, ClusterSnapshot cluster, PlacementView view) {
         PinNeed need = PinNeed.of(pin, cluster, view, Map.of());
         if (need != null) {
-            needs.merge(need, 1L, Long::sum);
+            needs.merge(need, pins, Long::sum);
         }
-        lacking += PinNeed.isShort(pin, cluster) ? 1 : 0;
+        lacking += PinNeed.isShort(pin, cluster) ? pins : 0;
         for (PeerId holder : pin.allocations()) {
             if (holders.size() < MAX_HOLDERS) {
                 holders.add(holder);
             }
             if (cluster.leaving().containsKey(holder)) {
-                onLeaving.put(
-                        holder,
-                        onLeaving.getOrDefault(holder, DrainReport.Amount.NONE).plus(1, parts.size(pin.cid())));
+                DrainReport.Amount before = onLeaving.computeIfAbsent(
+                        holder, peer -> new DrainReport.Amount(0, parts.space.allocatedBytes(peer)));
+                onLeaving.put(holder, before.plus(pins, 0));
             }
         }
     }

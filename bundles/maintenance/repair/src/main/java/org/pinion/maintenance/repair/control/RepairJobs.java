@@ -56,7 +56,7 @@ import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 
 /**
- * Compares the wanted copies with the actual ones. Every peer watches the members; the controlling peer scans the pin set when
+ * Compares the wanted copies with the actual ones. Every peer watches the members; the controlling peer counts the groups of pins when
  * they change, and otherwise looks only at the pins that change or fail. Any thread; the fields belong to the lane.
  */
 public final class RepairJobs implements ReplicaController, AutoCloseable {
@@ -64,7 +64,7 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
     private static final Next MAX_TICK = Next.after(Duration.ofSeconds(15));
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(5));
 
-    /** The interval of the ticks until this peer is ready, and while a drain runs. */
+    /** The interval of the ticks until this peer is ready, while a drain runs, and while a loss is unconfirmed. */
     private static final Next SHORT_TICK = Next.after(Duration.ofSeconds(1));
 
     private final RepairParts parts;
@@ -115,7 +115,7 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
         lane = parts.executors.lane("maintenance.repair", MAX_QUEUED);
         watch = new ClusterWatch(parts, states);
         triggers = new ScanTriggers(parts);
-        moves = new MovesJob(parts, lane, settings, () -> cluster, this::moveEnded);
+        moves = new MovesJob(parts, lane, settings, () -> cluster, this::wake, this::moveEnded);
         drains = new Drains(parts, states, lane, this::wake);
         peers = parts.job("repair.peers", JobScope.EVERY_PEER)
                 .on(lane)
@@ -124,7 +124,7 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
         control = parts.job("repair.control", JobScope.ONE_PEER)
                 .on(lane)
                 .backoff(BACKOFF)
-                .needs(parts.state, parts.store, parts.placement, parts.mover)
+                .needs(parts.state, parts.groups, parts.store, parts.placement, parts.mover)
                 // Without a quorum a controller still has to report why moves are held.
                 .withoutConsensus()
                 .prefer(watch.preference())
@@ -157,7 +157,7 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
         observe();
         publish();
         ClusterConfig config = parts.config.now();
-        return config == null || cluster.live().isEmpty() || drains.isUnfinished()
+        return config == null || cluster.live().isEmpty() || drains.isUnfinished() || watch.awaitsPings()
                 ? SHORT_TICK
                 : Next.after(config.settings().monitorPingInterval()).orSooner(MAX_TICK);
     }
@@ -234,8 +234,11 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
             active.scans.retry();
         }
         for (Cid cid : List.copyOf(changedPins)) {
-            changedPins.remove(cid);
-            parts.currentPin(cid).filter(PinNeed::isMovable).ifPresent(pin -> active.consider(pin, Map.of()));
+            // A move changes its own pin, which is therefore looked at afterwards.
+            if (!moves.contains(cid)) {
+                changedPins.remove(cid);
+                parts.currentPin(cid).filter(PinNeed::isMovable).ifPresent(pin -> active.consider(pin, Map.of()));
+            }
         }
         for (int left = reports.size(); left > 0; left--) {
             HolderReport report = reports.remove();
@@ -252,6 +255,10 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
     }
 
     private void moveEnded(MoveResult result) {
+        if (!result.settled()) {
+            // The next census retries it, with backoff.
+            changedPins.remove(result.cid());
+        }
         boolean emptied = drains.moved(result);
         if (result.progressed()) {
             done.put(

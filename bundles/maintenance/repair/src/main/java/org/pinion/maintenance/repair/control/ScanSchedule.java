@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import org.pinion.common.Backoff;
 import org.pinion.maintenance.repair.drain.Drains;
 
-/** Decides when the pin set is scanned again. Scans take at most a tenth of the time, and none runs without a cause. */
+/** Decides when the groups of pins are scanned again. Scans take at most a tenth of the time, and none runs without a cause. */
 final class ScanSchedule {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(500), Duration.ofMinutes(5));
 
@@ -35,6 +35,7 @@ final class ScanSchedule {
     private long scansWithoutProgress;
     private long endedNanos;
     private long tookNanos;
+    private long readNanos;
     private boolean urgent;
     private boolean retry;
 
@@ -70,11 +71,17 @@ final class ScanSchedule {
         Duration limit = drains.isStalled() ? MAX_STALLED_BACKOFF : MAX_DRAIN_BACKOFF;
         long backoffNanos = BACKOFF.after(scansWithoutProgress + 1).toNanos();
         long backoff = drains.isUnfinished() ? Math.min(backoffNanos, limit.toNanos()) : backoffNanos;
-        long rest = urgent ? tookNanos : Math.max(backoff, REST_FACTOR * tookNanos);
+        long rest = urgent ? tookNanos : Math.max(backoff, REST_FACTOR * (tookNanos + readNanos));
         return Optional.of(Duration.ofNanos(Math.max(0, rest - (nanoTime.getAsLong() - endedNanos))));
     }
 
+    /** Adds time that was spent reading the pins that the last scan has counted. */
+    void read(long busyNanos) {
+        readNanos += busyNanos;
+    }
+
     void began() {
+        readNanos = 0;
         urgent = false;
         retry = false;
     }

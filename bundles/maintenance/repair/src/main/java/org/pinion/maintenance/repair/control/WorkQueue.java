@@ -20,18 +20,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.spi.Pin;
+import org.pinion.spi.state.PinGroups;
+import org.pinion.toolkit.job.GroupScan;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Scan;
 
 /**
- * The pins that wait for a move, by urgency, in bounded memory. Each need that a census has found reads the pin set for itself
+ * The pins that wait for a move, by urgency, in bounded memory. Each need that a census has found reads the pins of its groups
  * as moves can start, so pins that cannot be helped never keep others out. Owned by the controller's lane.
  */
 final class WorkQueue {
@@ -41,13 +40,14 @@ final class WorkQueue {
     private static final int READ_AHEAD = 256;
 
     private final RepairParts parts;
+    private final Triage triage;
     private final Map<PinNeed, Level> levels = new EnumMap<>(PinNeed.class);
 
     private static final class Level {
         final Set<Cid> queued = new LinkedHashSet<>();
 
         @Nullable
-        Scan<Cid, Pin> reader;
+        GroupScan reader;
 
         /** An estimate of the pins that the reader has yet to find. */
         long unread;
@@ -57,7 +57,21 @@ final class WorkQueue {
         }
     }
 
-    WorkQueue(RepairParts parts) {
+    /** Decides which pins are queued. */
+    interface Triage {
+        /** What a pin needs; null if nothing. */
+        @Nullable
+        PinNeed need(Pin pin);
+
+        /** Whether any pin of a group that has a need could be helped. */
+        boolean isWorkable(PinGroups.Group group, Pin template);
+
+        /** Whether a pin that has a need is worth a move. */
+        boolean isWorkable(Pin pin);
+    }
+
+    WorkQueue(RepairParts parts, Triage triage) {
+        this.triage = triage;
         this.parts = parts;
     }
 
@@ -69,15 +83,27 @@ final class WorkQueue {
         levels.clear();
     }
 
-    /** Makes each need of a census read the pin set, unless it is still doing so. */
+    /** Makes each need of a census read its pins, unless it is still doing so. */
     void plan(Map<PinNeed, Long> counts) {
         counts.forEach((need, count) -> {
             Level level = level(need);
             if (level.reader == null) {
-                level.reader = parts.scan();
+                level.reader = parts.scans.pins(group -> isWanted(group, need));
                 level.unread = count;
             }
         });
+    }
+
+    private boolean isWanted(PinGroups.Group group, PinNeed need) {
+        Pin template = parts.scans.template(group.key());
+        if (triage.need(template) != need) {
+            return false;
+        }
+        boolean workable = triage.isWorkable(group, template);
+        if (!workable) {
+            level(need).unread = Math.max(0, level(need).unread - group.pins());
+        }
+        return workable;
     }
 
     /** Adds one pin; returns false if there are too many. */
@@ -112,19 +138,14 @@ final class WorkQueue {
         return cid;
     }
 
-    /**
-     * Reads one batch of the pin set for a need, and returns when to go on.
-     *
-     * @param classify what a pin needs
-     * @param workable whether a pin with this need is worth a move
-     */
-    Next read(PinNeed need, Function<Pin, @Nullable PinNeed> classify, Predicate<Pin> workable) {
+    /** Reads one batch of the pins that have a need, and returns when to go on. */
+    Next read(PinNeed need) {
         Level level = level(need);
-        Scan<Cid, Pin> reader = Objects.requireNonNull(level.reader);
+        GroupScan reader = Objects.requireNonNull(level.reader);
         boolean ended = reader.advance(pin -> {
-            if (classify.apply(pin) == need) {
+            if (triage.need(pin) == need) {
                 level.unread = Math.max(0, level.unread - 1);
-                if (workable.test(pin)) {
+                if (triage.isWorkable(pin)) {
                     level.queued.add(pin.cid());
                 }
             }

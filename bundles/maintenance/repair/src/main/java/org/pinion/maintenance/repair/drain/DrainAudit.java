@@ -17,9 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,7 +40,8 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.spi.state.PinChanges;
+import org.pinion.toolkit.job.GroupScan;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**
@@ -45,7 +49,10 @@ import org.pinion.toolkit.text.ReportTexts;
  * that are allocated everywhere. It changes nothing, and works in batches. Blocks; not thread-safe.
  */
 public final class DrainAudit implements AutoCloseable {
-    private static final int BATCH = 32;
+    private static final int BATCH = 64;
+    private static final int CHANGES_BATCH = 1024;
+    /** The most pins on every peer that are remembered for the next audit. */
+    static final int MAX_REMEMBERED = 10_000;
 
     /** The most members that are asked for their copy of a pin that is allocated everywhere. */
     private static final int MAX_ASKED = 8;
@@ -66,9 +73,17 @@ public final class DrainAudit implements AutoCloseable {
      * What an audit covers.
      *
      * @param moving pins that are known to be on their way
-     * @param everywhere the pins that are allocated everywhere and have not been found elsewhere yet
+     * @param allEverywhere whether it covers all pins that are allocated everywhere
+     * @param everywhere otherwise, those of them that have not been found elsewhere yet
      */
-    public record Scope(Set<Cid> moving, Predicate<Pin> everywhere) {}
+    public record Scope(Set<Cid> moving, boolean allEverywhere, Set<Cid> everywhere) {}
+
+    private enum Phase {
+        RETAINED,
+        EVERYWHERE,
+        ALLOCATED,
+        CHANGED
+    }
 
     private final RepairParts parts;
     private final PeerId peer;
@@ -76,10 +91,13 @@ public final class DrainAudit implements AutoCloseable {
     private final Scope scope;
     private final List<PeerId> others;
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
-    private final Scan<Cid, Pin> pins;
+    private final Iterator<Cid> listed;
+    private final Set<Cid> unsafeEverywhere = new HashSet<>();
+    private GroupScan pins;
+    private Phase phase = Phase.RETAINED;
+    private PinChanges.@Nullable Position position;
     private @Nullable Cursor<Cid> retained;
-    private boolean retainedEnded;
-    private boolean everywhereSafe = true;
+
     private @Nullable Cid example;
 
     public DrainAudit(RepairParts parts, PeerId peer, ClusterSnapshot cluster, Scope scope) {
@@ -87,7 +105,8 @@ public final class DrainAudit implements AutoCloseable {
         this.peer = peer;
         this.cluster = cluster;
         this.scope = scope;
-        pins = parts.scan();
+        listed = scope.everywhere.iterator();
+        pins = parts.scans.pins(group -> group.key().isEverywhere());
         others = witnesses(parts.self, peer, cluster);
     }
 
@@ -117,9 +136,16 @@ public final class DrainAudit implements AutoCloseable {
     /** Audits the next batch; returns false when the pass is over. */
     public boolean advance() {
         Map<Pin, CompletionStage<Outcome>> batch = new LinkedHashMap<>();
-        boolean more = retainedEnded ? takePins(batch) : takeRetained(batch);
+        switch (phase) {
+            case RETAINED -> takeRetained(batch);
+            case EVERYWHERE -> takeEverywhere(batch);
+            case ALLOCATED -> takeAllocated(batch);
+            case CHANGED -> {
+                return remaining() == 0 && followChanges();
+            }
+        }
         batch.forEach((pin, outcome) -> count(pin, RepairParts.await(outcome)));
-        return more;
+        return true;
     }
 
     /** How long to wait before the next batch. */
@@ -128,29 +154,69 @@ public final class DrainAudit implements AutoCloseable {
     }
 
     String progress() {
-        return ReportTexts.pins(pins.count()) + " checked for " + parts.name(peer);
+        return ReportTexts.pins(
+                        counts.values().stream().mapToLong(Long::longValue).sum()) + " checked for " + parts.name(peer);
     }
 
-    private boolean takeRetained(Map<Pin, CompletionStage<Outcome>> batch) {
+    private void takeRetained(Map<Pin, CompletionStage<Outcome>> batch) {
         if (retained == null) {
             retained = cluster.live().contains(peer) ? parts.mover.get().retainedCopies(peer) : Cursor.empty();
         }
         for (int i = 0; i < BATCH; i++) {
             Cid cid = retained.next();
             if (cid == null) {
-                retainedEnded = true;
+                phase = Phase.EVERYWHERE;
                 break;
             }
             parts.currentPin(cid).filter(pin -> pin.isRemote(peer)).ifPresent(pin -> batch.put(pin, retainedCopy(pin)));
         }
-        return true;
     }
 
-    private boolean takePins(Map<Pin, CompletionStage<Outcome>> batch) {
+    private void takeEverywhere(Map<Pin, CompletionStage<Outcome>> batch) {
         List<Pin> found = new ArrayList<>();
-        boolean ended = pins.advance(collecting(this::concerns, found));
-        found.forEach(pin -> batch.put(pin, pin.isEverywhere() ? everywhere(pin) : allocated(pin)));
-        return !ended;
+        Predicate<Pin> sink = collecting(pin -> pin.isEverywhere() && pin.type() != PinType.META, found);
+        if (scope.allEverywhere ? pins.advance(sink) : takeListed(sink)) {
+            phase = Phase.ALLOCATED;
+            position = parts.changes.get().end();
+            pins = parts.scans.pins(group -> group.key().holders().contains(peer));
+        }
+        found.forEach(pin -> batch.put(pin, everywhere(pin)));
+    }
+
+    private boolean takeListed(Predicate<Pin> sink) {
+        boolean wanted = true;
+        while (wanted && listed.hasNext()) {
+            wanted = parts.currentPin(listed.next()).map(sink::test).orElse(true);
+        }
+        return !listed.hasNext();
+    }
+
+    private void takeAllocated(Map<Pin, CompletionStage<Outcome>> batch) {
+        List<Pin> found = new ArrayList<>();
+        if (pins.advance(collecting(this::isAllocated, found))) {
+            phase = Phase.CHANGED;
+        }
+        found.forEach(pin -> batch.put(pin, allocated(pin)));
+    }
+
+    /**
+     * Keeps the peer from being found safe if one of its pins may have changed to a group that the audit had passed. Returns whether
+     * more changes have to be read.
+     */
+    private boolean followChanges() {
+        PinChanges log = parts.changes.get();
+        long end = log.end().sequence();
+        PinChanges.Page page =
+                log.after(Objects.requireNonNull(position), CHANGES_BATCH).orElse(null);
+        if (page == null
+                || page.cids().stream()
+                        .anyMatch(cid ->
+                                parts.currentPin(cid).filter(this::isAllocated).isPresent())) {
+            counts.merge(Outcome.COPYING, 1L, Long::sum);
+            return false;
+        }
+        position = page.next();
+        return page.next().sequence() < end;
     }
 
     /** A sink for a scan, which adds as many wanted pins to a batch as are surveyed at once. */
@@ -163,10 +229,10 @@ public final class DrainAudit implements AutoCloseable {
         };
     }
 
-    private boolean concerns(Pin pin) {
-        return pin.isEverywhere()
-                ? pin.type() != PinType.META && scope.everywhere.test(pin)
-                : pin.allocations().contains(peer);
+    private boolean isAllocated(Pin pin) {
+        return !pin.isEverywhere()
+                && pin.type() != PinType.META
+                && pin.allocations().contains(peer);
     }
 
     /** Copies on other leaving peers count while they are allocated, because the drain of those peers sees to them. */
@@ -215,7 +281,9 @@ public final class DrainAudit implements AutoCloseable {
 
     private void count(Pin pin, Outcome outcome) {
         counts.merge(outcome, 1L, Long::sum);
-        everywhereSafe &= !pin.isEverywhere() || outcome == Outcome.SAFE;
+        if (pin.isEverywhere() && outcome != Outcome.SAFE && unsafeEverywhere.size() <= MAX_REMEMBERED) {
+            unsafeEverywhere.add(pin.cid());
+        }
         if (outcome == Outcome.BLOCKED && example == null) {
             example = pin.cid();
         }
@@ -231,9 +299,9 @@ public final class DrainAudit implements AutoCloseable {
         return count(Outcome.COPYING) + count(Outcome.BLOCKED);
     }
 
-    /** Whether each audited pin that is allocated everywhere has a complete copy on another peer. */
-    public boolean isEverywhereSafe() {
-        return everywhereSafe;
+    /** The audited pins that are allocated everywhere and have no complete copy on another peer; incomplete above {@link #MAX_REMEMBERED}. */
+    Set<Cid> unsafeEverywhere() {
+        return unsafeEverywhere;
     }
 
     /** One of the blocked pins; empty if there is none. */

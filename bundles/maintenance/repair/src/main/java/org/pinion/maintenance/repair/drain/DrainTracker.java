@@ -36,7 +36,6 @@ import org.pinion.spi.Pin;
  * </pre>
  */
 public final class DrainTracker {
-    private static final int MAX_NEW_PINS = 10_000;
 
     private final RepairParts parts;
     private final PeerStates states;
@@ -46,7 +45,7 @@ public final class DrainTracker {
     /** How many writes have allocated a pin to the peer. */
     private final AtomicLong arrivals = new AtomicLong();
 
-    /** Pins that were allocated everywhere since the last audit began. */
+    /** Pins that were allocated everywhere since the last audit began, or that it did not find safe. */
     private final Set<Cid> newEverywhere = ConcurrentHashMap.newKeySet();
 
     private volatile boolean auditAll = true;
@@ -99,11 +98,7 @@ public final class DrainTracker {
     /** Notes a change of the pin set; returns whether it calls for another audit. Any thread; never blocks. */
     public boolean pinned(Pin pin) {
         if (pin.isEverywhere()) {
-            if (newEverywhere.size() < MAX_NEW_PINS) {
-                newEverywhere.add(pin.cid());
-            } else {
-                auditAll = true;
-            }
+            auditNext(pin.cid());
             return true;
         }
         if (pin.allocations().contains(peer)) {
@@ -111,6 +106,14 @@ public final class DrainTracker {
             return safeAtArrivals >= 0;
         }
         return false;
+    }
+
+    private void auditNext(Cid cid) {
+        if (newEverywhere.size() < DrainAudit.MAX_REMEMBERED) {
+            newEverywhere.add(cid);
+        } else {
+            auditAll = true;
+        }
     }
 
     /** Withdraws the verdict, because a peer that vouched for copies is offline or leaving. */
@@ -164,7 +167,7 @@ public final class DrainTracker {
         Set<Cid> some = Set.copyOf(newEverywhere);
         newEverywhere.removeAll(some);
         return new Ticket(
-                new DrainAudit.Scope(moving, pin -> withEverywhere && (all || some.contains(pin.cid()))),
+                new DrainAudit.Scope(moving, withEverywhere && all, withEverywhere ? some : Set.of()),
                 arrivals.get(),
                 droppedShort);
     }
@@ -175,7 +178,7 @@ public final class DrainTracker {
      * @param conclusive whether the peer could be asked for the copies that it retains, or need not be
      */
     public void audited(Ticket ticket, DrainAudit audit, boolean conclusive) {
-        auditAll |= !audit.isEverywhereSafe();
+        audit.unsafeEverywhere().forEach(this::auditNext);
         left = new DrainReport.Amount(audit.remaining(), audit.remaining() == 0 ? 0 : left.bytes());
         total = new DrainReport.Amount(Math.max(total.pins(), left.pins()), total.bytes());
         long droppedMeanwhile = droppedShort - ticket.droppedShort;

@@ -118,4 +118,19 @@ record AllocationPlan(List<PeerId> targets, List<PeerId> added, boolean optional
         targets.addAll(added);
         return new AllocationPlan(List.copyOf(targets), added, true);
     }
+
+    /** For a plan that adds a peer: the holders beside which it was chosen. */
+    List<PeerId> staying() {
+        return targets.subList(0, targets.indexOf(added.get(0)));
+    }
+
+    /** For a plan that adds one peer: the same with another peer that is not allocated yet. */
+    AllocationPlan withAdded(PeerId other) {
+        return new AllocationPlan(
+                targets.stream()
+                        .map(peer -> added.contains(peer) ? other : peer)
+                        .toList(),
+                List.of(other),
+                optional);
+    }
 }

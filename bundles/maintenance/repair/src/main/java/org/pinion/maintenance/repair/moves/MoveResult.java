@@ -14,11 +14,13 @@
 package org.pinion.maintenance.repair.moves;
 
 import java.util.Set;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * How a move ended.
  *
+ * @param cid the pin
  * @param reason as in status and metrics
  * @param settled whether the pin is where it should be; otherwise it has to be looked at again
  * @param bytes the size of one copy; 0 if it is unknown
@@ -27,7 +29,7 @@ import org.pinion.ipld.multiformats.PeerId;
  * @param underReplicated whether they were dropped although the pin has fewer complete copies than its minimum
  */
 public record MoveResult(
-        String reason, boolean settled, long bytes, int copied, Set<PeerId> dropped, boolean underReplicated) {
+        Cid cid, String reason, boolean settled, long bytes, int copied, Set<PeerId> dropped, boolean underReplicated) {
     /** Whether anything was achieved. */
     public boolean progressed() {
         return copied > 0 || !dropped.isEmpty();

@@ -14,6 +14,7 @@
 package org.pinion.maintenance.repair.moves;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,17 +33,14 @@ import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.common.RepairSettings;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.Pin;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.MoveSource;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.toolkit.job.Job;
-import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 
-/** The moves in flight, the limits on them, and the job that resumes those that wait. Owned by the controller's lane. */
+/** The moves in flight, and the limits on them. Owned by the controller's lane. */
 public final class MovesJob {
     /** Allocation must see free space change during a long repair. */
     private static final Duration VIEW_LIFETIME = Duration.ofSeconds(1);
@@ -51,39 +49,47 @@ public final class MovesJob {
     private static final Duration BUSY_AFTER = Duration.ofSeconds(1);
 
     final RepairParts parts;
-    final Lane lane;
+    private final Lane lane;
     final Supplier<RepairSettings> settings;
     final Supplier<ClusterSnapshot> cluster;
     final TargetFailures failures;
-    final Job job;
+    final MoveRounds rounds;
+    public final TargetChooser targets;
+    private final Runnable admitted;
     private final Consumer<MoveResult> ended;
     private final Map<Cid, PinMove> moves = new LinkedHashMap<>();
     private final Set<PinMove> waiting = new LinkedHashSet<>();
+    private final List<MoveResult> results = new ArrayList<>();
     private @Nullable PlacementView view;
     private long viewNanos;
     private boolean admitting;
+    private boolean fetchEnded;
 
     /** The last exception of a move, unless a move has advanced since. A target that fails to fetch is none. */
     public @Nullable ClusterException error;
 
-    /** {@code ended} is called in the lane, in a task of its own. */
+    /** Both listeners are called in the lane: {@code admitted} when a move gets its targets, {@code ended} in a task of its own. */
     public MovesJob(
             RepairParts parts,
             Lane lane,
             Supplier<RepairSettings> settings,
             Supplier<ClusterSnapshot> cluster,
+            Runnable admitted,
             Consumer<MoveResult> ended) {
+        this.admitted = admitted;
         this.parts = parts;
         this.lane = lane;
         this.settings = settings;
         this.cluster = cluster;
         this.ended = ended;
         failures = new TargetFailures(parts.executors::nanoTime);
-        job = parts.job("repair.moves", JobScope.EVERY_PEER)
-                .on(lane)
-                .build(run -> List.copyOf(moves.values()).stream()
-                        .map(PinMove::resumeIfDue)
-                        .reduce(Next.IDLE, Next::orSooner));
+        targets = new TargetChooser(this, parts);
+        rounds = new MoveRounds(parts, lane, this::resume, this::admit);
+    }
+
+    /** Older moves come first, so that the copies that have arrived make room for new ones in the same round. */
+    private Next resume() {
+        return List.copyOf(moves.values()).stream().map(PinMove::resumeIfDue).reduce(Next.IDLE, Next::orSooner);
     }
 
     /** A recent view of the allocation. */
@@ -99,6 +105,19 @@ public final class MovesJob {
     /** Whether another move may start. */
     public boolean hasCapacity() {
         return moves.size() < settings.get().maxMoves();
+    }
+
+    /**
+     * Whether another move may start or be prepared. Each fetching move may have a successor that is surveyed ahead, so that the first
+     * write of that one shares a commit with the last write of this one.
+     */
+    public boolean canPrepare() {
+        int limit = settings.get().maxMoves();
+        return moves.size() < limit || moves.size() < limit + Math.min(limit, fetching());
+    }
+
+    private long fetching() {
+        return moves.values().stream().filter(move -> !move.fetches().isEmpty()).count();
     }
 
     /** Whether another move of a pin without an online copy may start. Such moves leave half of a target's limit to others. */
@@ -132,48 +151,7 @@ public final class MovesJob {
     private void start(PinMove move) {
         moves.put(move.cid, move);
         move.begin();
-    }
-
-    /** Whether any peer could take another copy of a pin. */
-    public boolean hasTarget(Pin pin) {
-        List<PeerId> holders =
-                pin.allocations().stream().filter(cluster.get()::isSettled).toList();
-        long bytes = parts.size(pin.cid());
-        return !view().choose(pin, holders, avoided(pin, holders, 1, bytes), 1, bytes)
-                .isEmpty();
-    }
-
-    /** The peers that get no new copy of a pin, as a new set. */
-    Set<PeerId> avoided(Pin pin) {
-        Set<PeerId> avoided = unavailable(pin);
-        view().candidates().stream()
-                .filter(peer -> failures.hasFailed(pin.cid(), peer))
-                .forEach(avoided::add);
-        return avoided;
-    }
-
-    /**
-     * As {@link #avoided(Pin)}, for copies that a pin needs. Peers on which it has failed are the last resort, because the
-     * cause may have been a partition. A pin that is still allocated to such a peer stays there, and is not passed around.
-     */
-    Set<PeerId> avoided(Pin pin, List<PeerId> holders, int count, long bytes) {
-        Set<PeerId> avoided = avoided(pin);
-        Set<PeerId> unavailable = unavailable(pin);
-        boolean lastResort = !avoided.equals(unavailable)
-                && pin.allocations().stream()
-                        .noneMatch(peer -> cluster.get().isSettled(peer) && failures.hasFailed(pin.cid(), peer))
-                && view().choose(pin, holders, avoided, count, bytes).size() < count;
-        return lastResort ? unavailable : avoided;
-    }
-
-    private Set<PeerId> unavailable(Pin pin) {
-        ClusterSnapshot now = cluster.get();
-        Set<PeerId> unavailable = new HashSet<>(pin.allocations());
-        unavailable.addAll(now.flapping());
-        view().candidates().stream()
-                .filter(peer -> !now.isSettled(peer) || failures.isBanned(peer))
-                .forEach(unavailable::add);
-        return unavailable;
+        rounds.wake();
     }
 
     /** The peers that may not be given another copy before one of theirs has arrived. */
@@ -199,20 +177,34 @@ public final class MovesJob {
         admit();
     }
 
+    /** Notes that a target has room for another copy. */
+    void fetchEnded() {
+        fetchEnded = true;
+    }
+
     void stopWaiting(PinMove move) {
         waiting.remove(move);
     }
 
     /** Lets waiting moves go on, in their order. A copy beyond the byte limit runs alone, and nothing overtakes it. */
-    void admit() {
+    private void admit() {
         if (waiting.isEmpty() || admitting) {
             return;
         }
         admitting = true;
         try {
             Set<PeerId> busy = busyPeers();
+            long places = settings.get().maxMoves() - fetching();
+            boolean retarget = fetchEnded;
+            fetchEnded = false;
             for (PinMove move : List.copyOf(waiting)) {
-                if (!Collections.disjoint(move.wantedPeers(), busy)) {
+                if (places <= 0 && move.fetches().isEmpty()) {
+                    continue;
+                }
+                if (retarget) {
+                    move.retarget(busy);
+                }
+                if (!waiting.contains(move) || !Collections.disjoint(move.wantedPeers(), busy)) {
                     continue;
                 }
                 long inFlight = bytesInFlight();
@@ -221,6 +213,8 @@ public final class MovesJob {
                 }
                 waiting.remove(move);
                 move.admitted();
+                admitted.run();
+                places--;
                 busy = busyPeers();
             }
         } finally {
@@ -231,10 +225,19 @@ public final class MovesJob {
     void ended(PinMove move, MoveResult result) {
         moves.remove(move.cid);
         waiting.remove(move);
-        lane.executeAlways(() -> {
-            admit();
-            ended.accept(result);
-        });
+        results.add(result);
+        if (results.size() == 1) {
+            lane.executeAlways(this::reportResults);
+        }
+    }
+
+    private void reportResults() {
+        List<MoveResult> batch = List.copyOf(results);
+        results.clear();
+        batch.forEach(ended);
+        if (!waiting.isEmpty()) {
+            rounds.wake();
+        }
     }
 
     /** Ends the moves that wait for a limit, because more urgent ones may have come up. */
@@ -256,8 +259,14 @@ public final class MovesJob {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Whether a pin is being moved. */
+    public boolean contains(Cid cid) {
+        return moves.containsKey(cid);
+    }
+
+    /** The moves in flight, without those that are only prepared. */
     public int size() {
-        return moves.size();
+        return (int) Math.max(fetching(), Math.min(moves.size(), settings.get().maxMoves()));
     }
 
     /** The bytes of the copies that are being fetched, as far as their sizes are known. */

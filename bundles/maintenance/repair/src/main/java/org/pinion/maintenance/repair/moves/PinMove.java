@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -42,13 +42,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes one pin to where its copies should be. Each step surveys the holders, plans, and lets the mover write; between steps
- * only the peers that are fetching are polled. Owned by the controller's lane.
+ * Takes one pin to where its copies should be. Each step surveys the holders, plans, and lets the mover write; while a fetch
+ * takes longer than a round, only its peer is polled. Owned by the controller's lane.
  */
 final class PinMove {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.repair");
 
-    private static final Duration MIN_POLL = Duration.ofMillis(15);
     private static final Duration MAX_POLL = Duration.ofSeconds(5);
 
     /** How long an online peer may take to learn of a write. */
@@ -89,14 +88,20 @@ final class PinMove {
     private final Set<PeerId> abandoned = new HashSet<>();
     private final Set<PeerId> dropped = new HashSet<>();
     private @Nullable Step waitingStep;
+    /** Finds out how much of the pin the possible targets lack. */
+    private @Nullable CompletableFuture<?> measurement;
+
     private @Nullable Runnable resumption;
     private long dueNanos;
+    private long size;
     private long bytes;
     private long changedNanos;
     private int copied;
     private int conflicts;
     private boolean written;
     private boolean impatient;
+    private boolean measuring;
+    private boolean newlyFetching;
     private boolean stalledOnce;
     private boolean underReplicated;
     private boolean over;
@@ -111,8 +116,9 @@ final class PinMove {
     }
 
     void begin() {
-        guarded(() -> {
-            bytes = proposal == null ? parts.size(cid) : proposal.move.bytes();
+        after(Duration.ZERO, () -> {
+            size = parts.size(cid);
+            bytes = proposal == null ? size : proposal.move.bytes();
             step();
         });
     }
@@ -134,11 +140,15 @@ final class PinMove {
                     .limit(2)
                     .forEach(asked::add);
         }
-        then(parts.mover.get().survey(pin, asked), survey -> surveyed(pin, survey));
+        then(moves.rounds.survey(pin, asked), survey -> surveyed(pin, survey));
     }
 
     private void surveyed(Pin pin, CopySurvey survey) {
         ClusterSnapshot cluster = moves.cluster.get();
+        if (newlyFetching) {
+            newlyFetching = false;
+            moves.rounds.fetchSurveyed(survey.complete(fetches.keySet()) == fetches.size());
+        }
         if (survey.disputed()) {
             if (elapsed(changedNanos).compareTo(PROPAGATION) < 0) {
                 later(this::step);
@@ -152,7 +162,11 @@ final class PinMove {
                 ? AllocationPlan.of(
                         pin, survey, cluster, moves.view(), abandoned, (holders, count) -> choose(pin, holders, count))
                 : proposed(pin, survey, proposal.move);
-        if (plan == null || (!plan.added().isEmpty() && (!cluster.suspension().isEmpty() || parts.isBlocked(cid)))) {
+        if (measuring) {
+            measuring = false;
+            later(this::step);
+        } else if (plan == null
+                || (!plan.added().isEmpty() && (!cluster.suspension().isEmpty() || parts.isBlocked(cid)))) {
             end(false);
         } else if (plan.added().isEmpty()) {
             write(new Step(pin, survey, plan));
@@ -179,6 +193,7 @@ final class PinMove {
                 continue;
             }
             fetches.remove(fetch.peer);
+            moves.fetchEnded();
             if (fetch.state == CopyState.COMPLETE) {
                 copied++;
                 moves.failures.succeeded(fetch.peer);
@@ -190,7 +205,6 @@ final class PinMove {
                 moves.failures.blame(fetch.peer);
             }
         }
-        moves.admit();
     }
 
     /** A second target that is as slow as the first is waited for: the pin is then larger than is known. */
@@ -200,22 +214,25 @@ final class PinMove {
             return cluster.online().contains(fetch.peer)
                     && elapsed(changedNanos).compareTo(PROPAGATION) < 0;
         }
-        Duration limit = moves.settings.get().stallTimeout().plusSeconds(bytes / MIN_BYTES_PER_SECOND);
+        Duration limit = moves.settings.get().stallTimeout().plusSeconds(Math.max(size, bytes) / MIN_BYTES_PER_SECOND);
         return fetch.state.isInProgress() && took.compareTo(stalledOnce ? limit.multipliedBy(10) : limit) < 0;
     }
 
     private List<PeerId> choose(Pin pin, List<PeerId> holders, int count) {
-        PlacementView view = moves.view();
-        Set<PeerId> avoided = moves.avoided(pin, holders, count, bytes);
-        List<PeerId> best = view.choose(pin, holders, avoided, count, bytes);
-        if (!impatient || best.size() != 1) {
-            return best;
+        if (measurement == null) {
+            measurement = parts.space.measure(pin, bytes);
         }
-        avoided.addAll(moves.busyPeers());
-        List<PeerId> idle = view.choose(pin, holders, avoided, 1, bytes);
-        Pin planned = pin.withAllocations(
-                Stream.concat(holders.stream(), best.stream()).toList());
-        return !idle.isEmpty() && view.permitsMove(planned, best.get(0), idle.get(0)) ? idle : best;
+        measuring = !measurement.isDone();
+        if (measuring) {
+            return List.of();
+        }
+        measurement = null;
+        return moves.targets.choose(pin, holders, count, bytes, impatient);
+    }
+
+    /** The space that a copy takes on a peer. A proposal brings its own figure. */
+    private long cost(Pin pin, PeerId peer) {
+        return proposal == null ? parts.space.bytes(pin, peer, bytes) : bytes;
     }
 
     /** Null if the proposal does not fit the pin any more. */
@@ -231,10 +248,23 @@ final class PinMove {
         PlacementView view = moves.view();
         boolean fits = survey.complete(pin.allocations()) == pin.allocations().size()
                 && pin.allocations().size() <= PinNeed.max(pin)
-                && !moves.avoided(pin).contains(move.target())
+                && !moves.targets.avoided(pin).contains(move.target())
                 && view.refusal(move.target(), bytes).isEmpty()
                 && view.permitsMove(pin, move.source(), move.target());
         return fits ? AllocationPlan.of(pin, move, false) : null;
+    }
+
+    /** Chooses again if the one target that this move waits for is busy, or another version may have gone elsewhere. */
+    void retarget(Set<PeerId> busy) {
+        Step step = Objects.requireNonNull(waitingStep);
+        if (proposal == null
+                && step.plan.added().size() == 1
+                && (busy.containsAll(step.plan.added())
+                        || !parts.space.preferred(step.pin).isEmpty())) {
+            guarded(() -> moves.targets
+                    .bestOrIdle(step.pin, step.plan.staying(), bytes, busy, impatient)
+                    .forEach(target -> waitingStep = new Step(step.pin, step.survey, step.plan.withAdded(target))));
+        }
     }
 
     /** Called when the limits allow the copies that this move waits for. */
@@ -244,13 +274,14 @@ final class PinMove {
         guarded(() -> {
             // Moves that were admitted meanwhile may have reserved the space.
             if (wantedPeers().stream()
-                    .anyMatch(peer -> moves.view().refusal(peer, bytes).isPresent())) {
+                    .anyMatch(peer ->
+                            moves.view().refusal(peer, cost(step.pin, peer)).isPresent())) {
                 later(this::step);
                 return;
             }
             for (PeerId peer : step.plan.added()) {
                 fetches.put(peer, new Fetch(peer, parts.executors.nanoTime()));
-                parts.reserve(peer, cid, bytes);
+                parts.space.reserve(step.pin, peer, cost(step.pin, peer));
             }
             write(step);
         });
@@ -266,7 +297,7 @@ final class PinMove {
                         .filter(cluster.online()::contains)
                         .count()
                 : step.survey.complete(step.plan.targets()) + expected.size();
-        then(parts.mover.get().move(step.pin, step.plan.targets(), required, step.survey), result -> {
+        then(moves.rounds.write(mover -> mover.move(step.pin, step.plan.targets(), required, step.survey)), result -> {
             if (result.isPresent()) {
                 stepped(step, result.get(), expected);
             } else if (++conflicts < MAX_CONFLICTS) {
@@ -312,44 +343,45 @@ final class PinMove {
         if (fetches.isEmpty()) {
             boolean cancelled = proposal != null && !targets.contains(proposal.move.target());
             end(!hasSources && replicated && !cancelled);
-        } else {
+        } else if (step.plan.added().isEmpty()) {
             later(() -> poll(step.pin.withAllocations(allocations)));
+        } else {
+            newlyFetching = true;
+            moves.rounds.fetchBegan();
+            after(Duration.ZERO, this::step);
         }
     }
 
     private void poll(Pin pin) {
-        then(parts.mover.get().survey(pin, List.copyOf(fetches.keySet())), survey -> {
+        then(moves.rounds.survey(pin, List.copyOf(fetches.keySet())), survey -> {
             moves.error = null;
             ClusterSnapshot cluster = moves.cluster.get();
             fetches.values().forEach(fetch -> fetch.state = survey.state(fetch.peer));
             if (fetches.values().stream().allMatch(fetch -> isPending(fetch, cluster))
                     && parts.currentPin(cid).filter(pin::equals).isPresent()) {
-                moves.admit();
+
                 later(() -> poll(pin));
             } else {
-                step();
+                after(Duration.ZERO, this::step);
             }
         });
     }
 
     /** Pauses for a tenth of the time since the last write, which adds no more than that to a move of any size. */
     private void later(Runnable next) {
-        long pause = Math.max(
-                MIN_POLL.toNanos(),
-                Math.min(MAX_POLL.toNanos(), elapsed(changedNanos).toNanos() / 10));
+        long pause = Math.min(MAX_POLL.toNanos(), elapsed(changedNanos).toNanos() / 10);
         after(Duration.ofNanos(pause), next);
     }
 
     private void after(Duration delay, Runnable next) {
         resumption = next;
         dueNanos = parts.executors.nanoTime() + delay.toNanos();
-        moves.job.wakeAfter(delay);
     }
 
-    /** Goes on if its pause is over, and returns when the next one ends. */
+    /** Goes on if its pause ends before the next round could begin, and returns when the next one ends. */
     Next resumeIfDue() {
         Runnable next = resumption;
-        if (next != null && !elapsed(dueNanos).isNegative()) {
+        if (next != null && !elapsed(dueNanos).plus(MoveRounds.MIN_PAUSE).isNegative()) {
             resumption = null;
             guarded(next);
         }
@@ -357,12 +389,12 @@ final class PinMove {
     }
 
     private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
-        stage.whenComplete((value, failure) -> moves.lane.executeAlways(() -> guarded(() -> {
+        stage.whenComplete((value, failure) -> guarded(() -> {
             if (failure != null) {
                 throw ClusterException.of(failure);
             }
             next.accept(value);
-        })));
+        }));
     }
 
     private void guarded(Runnable task) {
@@ -385,7 +417,7 @@ final class PinMove {
         over = true;
         resumption = null;
         String reason = proposal == null ? Objects.requireNonNull(need).reason() : proposal.source.reason();
-        moves.ended(this, new MoveResult(reason, settled, bytes, copied, Set.copyOf(dropped), underReplicated));
+        moves.ended(this, new MoveResult(cid, reason, settled, bytes, copied, Set.copyOf(dropped), underReplicated));
         if (proposal != null) {
             proposal.source.finished(proposal.move, settled);
         }

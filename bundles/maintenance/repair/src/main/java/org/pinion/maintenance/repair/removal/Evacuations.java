@@ -68,16 +68,19 @@ public final class Evacuations implements PeerEvacuation {
         return controller.status().cluster().withMembers(parts.names.get().live());
     }
 
-    /** The other holders of a pin, and as many new ones as bring it to its maximum and its online holders to its minimum. */
+    /** The other holders of a pin, and as many new ones as bring it to its maximum and its online holders to its minimum. Blocks. */
     List<PeerId> replacing(Pin pin, PeerId leaving, PlacementView view, ClusterSnapshot cluster) {
         List<PeerId> others = pin.allocations().stream()
                 .filter(holder -> !holder.equals(leaving))
                 .toList();
         List<PeerId> usable = others.stream().filter(cluster::isSettled).toList();
         int count = Math.max(PinNeed.min(pin) - usable.size(), PinNeed.wanted(pin) - others.size());
-        List<PeerId> added = count > 0
-                ? view.choose(pin, usable, Set.copyOf(pin.allocations()), count, parts.size(pin.cid()))
-                : List.of();
+        if (count <= 0) {
+            return others;
+        }
+        long size = parts.size(pin.cid());
+        RepairParts.await(parts.space.measure(pin, size));
+        List<PeerId> added = view.choose(pin, usable, Set.copyOf(pin.allocations()), count, size);
         return Stream.concat(others.stream(), added.stream()).toList();
     }
 }

@@ -60,7 +60,7 @@ final class Reallocation implements PeerEvacuation.Job {
         this.gone = gone;
         this.drained = drained;
         parts = context.parts;
-        pins = parts.scan();
+        pins = parts.scans.pinsByCid(group -> group.isEverywhere() ? !drained : group.isHeldBy(peer));
     }
 
     @Override
@@ -114,7 +114,7 @@ final class Reallocation implements PeerEvacuation.Job {
         long bytes = parts.size(pin.cid());
         targets.stream()
                 .filter(target -> !others.contains(target))
-                .forEach(target -> parts.reserve(target, pin.cid(), bytes));
+                .forEach(target -> parts.space.reserve(pin, target, parts.space.bytes(pin, target, bytes)));
         CompletionStage<Boolean> written = gone
                 ? parts.mover.get().replace(pin, targets)
                 : parts.mover.get().move(pin, targets, 0, survey).thenApply(Optional::isPresent);

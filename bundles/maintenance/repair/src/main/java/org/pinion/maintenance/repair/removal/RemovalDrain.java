@@ -44,7 +44,7 @@ import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.GroupScan;
 import org.pinion.toolkit.text.ReportTexts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +66,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
     private final Runnable catchUp;
     private final AtomicLong arrivals = new AtomicLong();
     private final Consumer<Pin> listener;
-    private final Scan<Cid, Pin> pins;
+    private final GroupScan pins;
     private Supplier<Duration> step = this::check;
     private @Nullable Departure state;
     private @Nullable DrainAudit audit;
@@ -86,7 +86,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
         this.peer = peer;
         this.catchUp = catchUp;
         parts = context.parts;
-        pins = parts.scan();
+        pins = parts.scans.pins(group -> group.key().holders().contains(peer));
         listener = pin -> arrivals.addAndGet(pin.allocations().contains(peer) ? 1 : 0);
     }
 
@@ -209,7 +209,8 @@ final class RemovalDrain implements PeerEvacuation.Job {
     /** This peer may have acknowledged pins that have not reached the controller. */
     private void beginConfirmation() {
         long before = arrivals.get();
-        DrainAudit pass = new DrainAudit(parts, peer, context.cluster(), new DrainAudit.Scope(Set.of(), pin -> true));
+        DrainAudit pass =
+                new DrainAudit(parts, peer, context.cluster(), new DrainAudit.Scope(Set.of(), true, Set.of()));
         audit = pass;
         step = () -> {
             if (pass.advance()) {
