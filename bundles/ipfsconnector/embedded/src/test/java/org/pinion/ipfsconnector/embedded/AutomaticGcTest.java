@@ -269,12 +269,15 @@ class AutomaticGcTest {
     }
 
     @Test
-    void aHoldThatStoredNothingCausesNoCollection() {
-        start(0);
+    void aPinThatFetchedNothingCausesNoCollection() {
+        node = new TestNode(network, folder.resolve("a"), Map.of("pin.timeout", "300ms"), store);
+        nodes.add(node);
+        CompletableFuture<Void> unavailable =
+                node.ipfs.pin(TestNode.recursive(blocks(1).get(0).cid()));
         pinned(3);
         node.collect();
 
-        node.ipfs.keep().close();
+        assertThatThrownBy(unavailable::join).hasMessageContaining("no block was received");
         node.collect();
 
         assertThat(status()).containsEntry("runs", 1L);

@@ -97,7 +97,7 @@ public final class GcHolds {
         lock.lock();
         try {
             if (openHolds.remove(held) && !closed) {
-                if (held.leavesGarbage()) {
+                if (held.leavesGarbage(datastore)) {
                     garbage.mayHaveGrown();
                 }
                 held.clear(datastore);

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Purpose;
@@ -108,7 +109,7 @@ public final class HeldBlocks implements Keep {
     }
 
     /** Records that a pin or a pending pin protects all these blocks, so that closing the hold leaves no garbage. */
-    void handOver() {
+    public void handOver() {
         handedOver = true;
     }
 
@@ -124,8 +125,18 @@ public final class HeldBlocks implements Keep {
     }
 
     /** False for a pin that failed without fetching anything, whose retries would otherwise each cause a collection. */
-    boolean leavesGarbage() {
-        return mayLeaveGarbage && !handedOver;
+    boolean leavesGarbage(Datastore datastore) {
+        if (handedOver || !mayLeaveGarbage) {
+            return false;
+        }
+        try {
+            return spilled
+                    || recent.size() != 1
+                    || datastore.contains(
+                            Space.BLOCKS, recent.iterator().next().multihash().bytes());
+        } catch (ClusterException unknown) {
+            return true;
+        }
     }
 
     /** Refuses blocks under this hold that would fill more than that share of the capacity; 0 for no such limit. */

@@ -40,6 +40,10 @@ public final class StorageLimit {
     private final InstantSource clock;
     private final SpaceReclaimer reclaimer;
     private @Nullable Refusal refusal;
+    private volatile @Nullable Capacity lastCapacity;
+
+    /** Measuring asks every disk, so pins below the high-water mark share one measurement a second. */
+    private record Capacity(long bytes, long second) {}
 
     /** The first write that was refused. The node counts as full until a write of that size would fit. */
     private record Refusal(long wanted, Instant since) {}
@@ -80,13 +84,19 @@ public final class StorageLimit {
 
     /** Returns when the blocks fit below that share of the capacity, and throws if no such space can be freed. */
     void awaitSpaceBelow(Blockstore store, Iterable<Block> blocks, int percent) {
-        RepoStat stat = store.stat();
-        long mark = (long) (stat.storageMaxBytes() / 100.0 * percent);
         long all = 0;
         for (Block block : blocks) {
             all += block.data().length;
         }
-        long wanted = stat.repoBytes() + all <= mark ? 0 : missingBytes(store, blocks);
+        long second = clock.instant().getEpochSecond();
+        Capacity last = lastCapacity;
+        if (last != null && last.second() == second && store.bytes() + all <= last.bytes() / 100 * percent) {
+            return;
+        }
+        RepoStat stat = store.stat();
+        lastCapacity = new Capacity(stat.storageMaxBytes(), second);
+        long mark = stat.storageMaxBytes() / 100 * percent;
+        long wanted = missingBytes(store, blocks);
         if (wanted == 0 || stat.repoBytes() + wanted <= mark) {
             return;
         }

@@ -88,6 +88,9 @@ final class PinRepair {
                     verify(new Root(cid, depth), walk, over);
                 } finally {
                     running.remove(walk);
+                    if (depth.equals(pins.depth(cid))) {
+                        held.handOver();
+                    }
                 }
             }
         }
