@@ -186,8 +186,11 @@ final class BlockFiles implements StoreDisks {
     long examine(long number) {
         Segment segment = catalog.get(number);
         BlockDisk disk = segment == null ? null : disks.get(segment.disk());
-        if (segment == null || disk == null || !disk.isReadable()) {
+        if (segment == null || disk == null) {
             damagedSegments.remove(number);
+            return -1;
+        }
+        if (!disk.isReadable()) {
             return -1;
         }
         long size = disk.files().segment(number).toFile().length();
@@ -205,7 +208,16 @@ final class BlockFiles implements StoreDisks {
         return -1;
     }
 
-    /** A view of the numbers of the segments that lack blocks although their disk is readable. */
+    /** Makes the blocks beyond a segment's durable length unavailable at once, and keeps them so when their disk returns. */
+    void loseUnsynced(long number) {
+        Segment segment = catalog.get(number);
+        if (segment != null) {
+            damagedSegments.merge(number, segment.durable(), Math::min);
+            faults.incrementAndGet();
+        }
+    }
+
+    /** A view of the numbers of the segments that lack blocks even if their disk is readable. */
     NavigableSet<Long> damagedSegments() {
         return damagedSegments.navigableKeySet();
     }

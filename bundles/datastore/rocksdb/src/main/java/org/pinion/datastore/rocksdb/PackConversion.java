@@ -16,7 +16,6 @@ package org.pinion.datastore.rocksdb;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -28,8 +27,10 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.PackRows.Placed;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.WriteBatch;
@@ -39,15 +40,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves the blocks of format 3's packs into segments and deletes the packs. Nothing leads from a pack to its blocks, so a scan
- * of all places collects those of as many packs as fit into memory. The scan can take many steps, because places only ever
- * leave packs. It stores no progress and so needs no recovery. Steps run under the mover's lock.
+ * of all places collects those of as many packs as fit into memory. If more are left, the second scan writes an index by pack,
+ * which replaces all further scans; only a full disk has to do without it.
+ *
+ * <p>Places only ever leave packs, so a scan can take many steps and its result stays complete. Nothing is trusted across a
+ * restart, so no recovery is needed. Steps run under the mover's lock.
  */
 final class PackConversion {
     /** About 13 MB of heap, and 25 GB of blocks of the usual size. */
     static final int WINDOW_BLOCKS = 100_000;
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
-    private static final int PLACES_PER_STEP = 50_000;
+    private static final int PLACES_PER_STEP = 20_000;
+    /** A row of the index by pack has about 80 bytes, and a packed block at least 16 KiB on average. */
+    private static final int PACK_BYTES_PER_INDEX_BYTE = 200;
 
     private final BlockFiles files;
     private final RocksStore rows;
@@ -66,6 +72,9 @@ final class PackConversion {
 
     private boolean deletesUnknownPacks;
     private boolean packsRemain;
+    private boolean indexing;
+    private boolean indexed;
+    private long placesRead;
     private volatile boolean running;
     private volatile boolean cancelled;
 
@@ -96,6 +105,13 @@ final class PackConversion {
         endPack = Long.MAX_VALUE;
         collected = 0;
         position = new byte[0];
+        indexing =
+                from > 0 && !indexed && rows.availableBytes() > files.usage().packBytes() / PACK_BYTES_PER_INDEX_BYTE;
+    }
+
+    /** How many rows all scans have read. */
+    long placesRead() {
+        return placesRead;
     }
 
     boolean isRunning() {
@@ -117,7 +133,9 @@ final class PackConversion {
         }
         try {
             byte[] from = position;
-            if (from != null) {
+            if (from != null && indexed && firstPack > 0) {
+                readIndex();
+            } else if (from != null) {
                 scan(from);
             } else if (!window.isEmpty()) {
                 convert();
@@ -137,25 +155,52 @@ final class PackConversion {
     }
 
     private void scan(byte[] from) throws IOException {
-        try (Cursor<Placed> places = PackRows.places(rows, from, null)) {
-            int read = 0;
-            for (Placed block = places.next(); block != null; block = places.next()) {
-                position = block.key();
-                if (read++ == PLACES_PER_STEP || cancelled) {
-                    return;
-                }
-                if (block.place().isInPack()) {
-                    collect(block);
-                }
-                position = Arrays.copyOf(block.key(), block.key().length + 1);
-            }
+        List<Placed> blocks = PackRows.places(rows, from, null).take(PLACES_PER_STEP);
+        placesRead += blocks.size();
+        List<Placed> packed =
+                blocks.stream().filter(block -> block.place().isInPack()).toList();
+        packed.forEach(this::markUsed);
+        if (indexing) {
+            writeIndex(packed);
         }
-        if (firstPack > 0 || deleteUnused()) {
+        // Nothing fails between here and the new position, so no block is collected twice.
+        packed.forEach(this::collect);
+        if (!blocks.isEmpty()) {
+            position = KeySearch.successor(blocks.get(blocks.size() - 1).key());
+        }
+        if (blocks.size() < PLACES_PER_STEP && (firstPack > 0 || deleteUnused())) {
+            indexed |= indexing;
             position = null;
         }
     }
 
-    private void collect(Placed block) {
+    private void writeIndex(List<Placed> blocks) {
+        WriteBatch batch = new WriteBatch();
+        blocks.forEach(block -> PackRows.putByPack(batch, block));
+        try {
+            rows.write(batch, Durability.LATER);
+        } catch (ClusterException e) {
+            LOG.debug("the conversion goes on without an index by pack: {}", e.getMessage());
+            indexing = false;
+        }
+    }
+
+    private void readIndex() {
+        // An earlier attempt may have failed halfway.
+        beginScan(firstPack);
+        try (Cursor<Placed> blocks = PackRows.byPack(rows, firstPack)) {
+            for (Placed block = blocks.next(); block != null && block.place().file() < endPack; block = blocks.next()) {
+                placesRead++;
+                if (used.get(Math.toIntExact(block.place().file()))
+                        && block.place().equals(PackRows.placeOf(rows, block.key()))) {
+                    collect(block);
+                }
+            }
+        }
+        position = null;
+    }
+
+    private void markUsed(Placed block) {
         long pack = block.place().file();
         if (!used.get(Math.toIntExact(pack))) {
             used.set(Math.toIntExact(pack));
@@ -164,6 +209,10 @@ final class PackConversion {
                 files.setDamaged(pack, true);
             }
         }
+    }
+
+    private void collect(Placed block) {
+        long pack = block.place().file();
         if (pack < firstPack || pack >= endPack) {
             return;
         }
@@ -237,6 +286,11 @@ final class PackConversion {
     }
 
     private void finish() throws IOException {
+        if (!packsRemain && packs.hasPacks()) {
+            // All blocks of a pack were removed before its turn, and a first scan deletes such packs.
+            restart(deletesUnknownPacks);
+            return;
+        }
         if (!packsRemain) {
             if (Files.exists(packs.folder())) {
                 StoreFolder.sync(packs.folder());

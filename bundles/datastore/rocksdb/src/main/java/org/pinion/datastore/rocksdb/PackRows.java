@@ -34,6 +34,7 @@ import org.pinion.spi.flow.Cursor;
  * store/unsynced/  number of a pack    nothing: rows name the pack, but it may not be durable
  * store/pack/      number of a pack    its length in bytes; early releases do not write it
  * store/lastpack                       the highest number that a pack has had; deleted when all are converted
+ * store/bypack/    pack, block's key   the place that the block had; see {@link PackConversion}
  * </pre>
  */
 final class PackRows {
@@ -41,6 +42,7 @@ final class PackRows {
     private static final byte[] PLACES_END = ascii("store/place0");
     private static final byte[] UNSYNCED = ascii("store/unsynced/");
     private static final byte[] LENGTHS = ascii("store/pack/");
+    private static final byte[] BY_PACK = ascii("store/bypack/");
     private static final byte[] LAST_NUMBER = ascii("store/lastpack");
 
     private PackRows() {}
@@ -133,7 +135,25 @@ final class PackRows {
         return numberAt(rows, LAST_NUMBER, 0);
     }
 
+    static void putByPack(WriteBatch batch, Placed block) {
+        byte[] key = ByteBuffer.allocate(BY_PACK.length + Long.BYTES + block.key().length)
+                .put(BY_PACK)
+                .putLong(block.place().file())
+                .put(block.key())
+                .array();
+        batch.put(Space.META, key, block.place().encode());
+    }
+
+    /** The blocks that were in the packs from a number on, pack by pack. */
+    static Cursor<Placed> byPack(Datastore rows, long from) {
+        return rows.scan(Space.META, numbered(BY_PACK, from), numbered(BY_PACK, Long.MAX_VALUE))
+                .map(row -> new Placed(
+                        Arrays.copyOfRange(row.key(), BY_PACK.length + Long.BYTES, row.key().length),
+                        Place.decode(row.value())));
+    }
+
     static void forgetPacks(WriteBatch batch) {
+        batch.deleteRange(Space.META, BY_PACK, numbered(BY_PACK, Long.MAX_VALUE));
         batch.deleteRange(Space.META, LENGTHS, length(Long.MAX_VALUE)).delete(Space.META, LAST_NUMBER);
     }
 

@@ -363,6 +363,10 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         try {
             writer.flush();
             syncFailure = null;
+            if (!writer.isSynced()) {
+                maintenance().checkAgain();
+                schedule(true);
+            }
             writer.requireNoLoss();
         } catch (IOException e) {
             ClusterException told = RocksFailures.of("syncing", rows.folder(), e);

@@ -44,7 +44,7 @@ final class RocksDatastore extends ForwardingDatastore
         implements ScrubbableStore, StoreDisks, ProblemSource, FigureSource, AutoCloseable {
     private final PackingStore store;
     private final Workers sealer;
-    private final StoreUpkeep upkeep;
+    private final MaintenanceScheduler scheduler;
     private final FullDisk fullDisk;
     private final StoreFaults faults;
     private final DiskReport diskReport;
@@ -69,7 +69,7 @@ final class RocksDatastore extends ForwardingDatastore
         super(store);
         this.store = store;
         this.sealer = sealer;
-        upkeep = new StoreUpkeep(store, executors);
+        scheduler = new MaintenanceScheduler(store, executors);
         fullDisk = new FullDisk(store.engine().freeSpace(), executors.clock());
         faults = new StoreFaults(executors);
         diskReport = new DiskReport(store, executors);
@@ -181,7 +181,7 @@ final class RocksDatastore extends ForwardingDatastore
     @Override
     public void close() {
         store.close();
-        upkeep.close();
+        scheduler.close();
         sealer.close();
     }
 }

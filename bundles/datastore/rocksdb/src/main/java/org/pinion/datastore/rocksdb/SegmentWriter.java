@@ -203,6 +203,7 @@ final class SegmentWriter {
                 segment.number(), entry -> entry.withLength(segment.length()).withState(Segment.State.SEALED));
         loss = failure;
         open = null;
+        files.loseUnsynced(segment.number());
         files.examine(segment.number());
         unsynced = false;
     }

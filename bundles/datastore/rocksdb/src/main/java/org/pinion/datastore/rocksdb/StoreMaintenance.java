@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The store's background work, in short steps: checking files, converting packs, moving rows, draining and compacting.
- * {@link StoreUpkeep} schedules it. Thread-safe.
+ * {@link MaintenanceScheduler} schedules it. Thread-safe.
  */
 final class StoreMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");

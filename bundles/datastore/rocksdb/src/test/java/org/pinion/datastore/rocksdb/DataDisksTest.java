@@ -171,6 +171,10 @@ class DataDisksTest {
         test.put(8, 10);
 
         test.mount(a);
+        test.store.disks().diskSet().probe();
+        assertThat(test.unavailable())
+                .as("what a writer finds whose own sync succeeded")
+                .containsExactly(4, 5, 6, 7);
         DiskFaults.flipBit(DiskFaults.largest(a.folder(), ".*seg"), 7L * BLOCK);
         test.restart();
         test.settle();

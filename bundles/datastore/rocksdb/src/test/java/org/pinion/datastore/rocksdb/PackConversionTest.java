@@ -82,6 +82,25 @@ class PackConversionTest {
     }
 
     @Test
+    void theRowsThatAConversionReadsGrowOnlyInProportionToTheBlocks() throws IOException {
+        test.writePacks(30, true);
+        BlockFiles blocks = test.open().store.disks();
+        PackConversion conversion = new PackConversion(blocks, new BlockMover(blocks, new StampedLock()), 20);
+        conversion.restart(false);
+        conversion.step();
+        test.remove(IntStream.range(285, 300));
+
+        for (int steps = 0; conversion.step(); steps++) {
+            assertThat(steps).isLessThan(100);
+        }
+
+        assertThat(conversion.placesRead()).as("for 15 windows").isLessThan(5 * 300);
+        assertThat(files.hasPacks()).isFalse();
+        assertThat(PackRows.byPack(test.store, 0).take(1)).isEmpty();
+        test.assertHas(IntStream.range(0, 285));
+    }
+
+    @Test
     void aPackThatAnEarlierReleaseLeftUnsyncedIsDropped() throws IOException {
         test.writePacks(2, true);
         test.writeRows(new WriteBatch().put(Space.META, PackRows.unsynced(2), new byte[0]));

@@ -114,18 +114,18 @@ class SegmentsTest {
     void theBackgroundCompactsOnlySegmentsWithMuchGarbageAndThenRests() throws IOException {
         test.open(test.disk("index", 64));
         ManualExecutors executors = new ManualExecutors();
-        StoreUpkeep upkeep = new StoreUpkeep(test.store, executors);
+        MaintenanceScheduler scheduler = new MaintenanceScheduler(test.store, executors);
         test.put(0, 64);
         test.remove(IntStream.concat(IntStream.range(0, 24), IntStream.of(40)));
 
-        IntStream.range(0, 5).forEach(tick -> executors.advance(StoreUpkeep.TICK));
+        IntStream.range(0, 5).forEach(tick -> executors.advance(MaintenanceScheduler.TICK));
 
         assertThat(DiskFaults.files(test.folder, ".*seg"))
                 .containsExactly(files.segment(3), files.segment(4), files.segment(5));
         assertThat(files.segment(5)).hasSize(8L * BLOCK);
         assertThat(test.store.maintenance().needsTicks()).isFalse();
         test.assertHas(IntStream.range(24, 40));
-        upkeep.close();
+        scheduler.close();
     }
 
     @Test

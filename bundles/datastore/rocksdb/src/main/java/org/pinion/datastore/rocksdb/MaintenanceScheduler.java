@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Runs a store's {@link StoreMaintenance}. It pauses after each step for as long as the step took, which leaves half of the
  * disks' time to users. A store with nothing to do and no data disk has no timer and no thread.
  */
-final class StoreUpkeep implements PackingStore.Scheduler, AutoCloseable {
+final class MaintenanceScheduler implements PackingStore.Scheduler, AutoCloseable {
     static final Duration TICK = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
@@ -39,11 +39,11 @@ final class StoreUpkeep implements PackingStore.Scheduler, AutoCloseable {
     private final AtomicBoolean ticking = new AtomicBoolean();
     private final AtomicBoolean working = new AtomicBoolean();
 
-    StoreUpkeep(PackingStore store, Executors executors) {
+    MaintenanceScheduler(PackingStore store, Executors executors) {
         this.store = store;
         this.executors = executors;
         timers = executors.lane("datastore.rocksdb.timers", 4);
-        workers = executors.workers("datastore.rocksdb.upkeep", 2, 4);
+        workers = executors.workers("datastore.rocksdb.maintenance", 2, 4);
         store.maintainWith(this);
     }
 
