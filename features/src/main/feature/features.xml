@@ -231,8 +231,8 @@
     <bundle start-level="70">mvn:org.pinion/org.pinion.consensus.raft/${project.version}</bundle>
   </feature>
   <feature name="pinion-pintracker-common" description="The library that the pin trackers share" version="${project.version}">
-    <details>Also uses, if installed: pinion-maintenance-failures, pinion-maintenance-trash</details>
-    <feature>pinion-contracts</feature>
+    <details>Also uses, if installed: pinion-ipfsconnector-embedded, pinion-maintenance-failures, pinion-maintenance-trash</details>
+    <feature>pinion-toolkit</feature>
     <bundle start-level="50">mvn:org.pinion/org.pinion.pintracker.common/${project.version}</bundle>
   </feature>
   <feature name="pinion-pintracker-stateless" description="The default pin tracker, which reads pin status from the pin set and the datastore" version="${project.version}">

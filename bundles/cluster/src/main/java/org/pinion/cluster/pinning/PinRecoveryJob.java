@@ -71,7 +71,7 @@ final class PinRecoveryJob {
                 count++;
             }
         } catch (RuntimeException e) {
-            // A run lists all pins of the IPFS node, which is too costly to repeat before the interval is over.
+            // A run may list all pins of the IPFS node, which is too costly to repeat before the interval is over.
             run.partlyFailed(e);
         }
         if (count > 0) {

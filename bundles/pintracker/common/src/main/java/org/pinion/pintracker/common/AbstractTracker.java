@@ -71,9 +71,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The base class of pin trackers. A subclass decides where rows are kept and when the IPFS node is consulted.
  *
- * <p>The service is available immediately. The queue and the rows are rebuilt in the background from the datastore, the
- * pin set and the node's pins, as soon as these are available and whenever one of them is replaced. That also finds
- * changes of the pin set of which the tracker was not notified.
+ * <p>The service is available immediately. The queue is rebuilt in the background from the index of unfinished pins and the
+ * change log of the pin set, as soon as the datastore, the pin set and the node are available and whenever one of them is replaced.
  */
 public abstract class AbstractTracker
         implements PinTracker,
@@ -119,12 +118,11 @@ public abstract class AbstractTracker
      * The properties in which trackers differ.
      *
      * @param name the name in threads and logs, for example {@code pintracker.map}
-     * @param rows creates the row store on top of the datastore
+     * @param rows creates the row store on top of the stored rows
      * @param settings the tracker's section
      * @param missing creates the row of a pin that the node has lost
      */
-    public record Kind(
-            String name, Function<Part<Datastore>, TrackRows> rows, TrackerSettings settings, LostRow missing) {}
+    public record Kind(String name, Function<StoredRows, TrackRows> rows, TrackerSettings settings, LostRow missing) {}
 
     /** Creates the row of a pin that the node held and has lost. */
     @FunctionalInterface
@@ -142,8 +140,9 @@ public abstract class AbstractTracker
         state = parts.of(PinState.class);
         store = parts.of(Datastore.class);
         InstantSource clock = executors.clock();
-        rows = kind.rows.apply(store);
         self = new LocalIdentity(secrets.peerId(), this::peername);
+        StoredRows stored = new StoredRows(store, state, self.assignment());
+        rows = kind.rows.apply(stored);
         workers = executors.workers(kind.name, WORKERS, MAX_CALLS);
         engine = new TrackerEngine(
                 executors,
@@ -152,6 +151,7 @@ public abstract class AbstractTracker
                         kind.name,
                         Boolean.parseBoolean(context.getProperty("pinion.follow")),
                         rows,
+                        stored,
                         self.assignment(),
                         state,
                         ipfs,
@@ -161,7 +161,7 @@ public abstract class AbstractTracker
                         this::unnotifiedChanges,
                         this::notifyListeners));
         catchUp = new PinsetCatchUp(new PinsetCatchUp.Dependencies(
-                kind.name, clock, workers, engine, rows, self, kind.missing, this::missedChanges));
+                kind.name, clock, workers, engine, rows, stored, parts, self, kind.missing, this::missedChanges));
         statuses = new StatusReader(
                 new StatusReader.Dependencies(clock, engine, catchUp, rows, self, state::get, ipfs::now));
         share = new ShareLimiter(new ShareLimiter.Dependencies(
@@ -169,12 +169,11 @@ public abstract class AbstractTracker
                 engine.lane(),
                 self.assignment(),
                 this::pinnedAfter,
-                this::pinned,
                 store,
                 parts.of(IpfsBlocks.class),
                 this::pins,
                 () -> engine.operations().queuedPins() == 0,
-                this::unnotifiedChanges));
+                this::assignmentChanged));
         ipfs.listen(this::nodeChanged);
         config.listen(this::shareChanged);
         state.listen(this::serviceChanged);
@@ -256,6 +255,11 @@ public abstract class AbstractTracker
         if (current != null) {
             engine.inLane(() -> share.use(current.share(), store.now()));
         }
+    }
+
+    private void assignmentChanged() {
+        engine.unfinished().rebuild();
+        unnotifiedChanges();
     }
 
     private Cursor<Cid> pinnedAfter(@Nullable Cid after) {
@@ -403,10 +407,10 @@ public abstract class AbstractTracker
     }
 
     /** Reconciles the rows with the IPFS node before a listing, if the pin set is small or the rows are stale. */
-    protected final void refresh() {
+    protected final void refresh(StatusFilter filter) {
         IpfsConnector node = ipfs.now();
         if (node != null) {
-            catchUp.refresh(state.get(), node);
+            catchUp.node().refresh(state.get(), node, filter);
         }
     }
 
@@ -418,7 +422,7 @@ public abstract class AbstractTracker
 
     @Override
     public final void reconcile() {
-        catchUp.reconcileNow(state.get(), ipfs.get(), RECOVER_WAIT);
+        catchUp.node().reconcileNow(state.get(), ipfs.get(), NodeSync.Listing.ALWAYS, RECOVER_WAIT);
     }
 
     @Override
@@ -428,16 +432,17 @@ public abstract class AbstractTracker
 
     @Override
     public final Cursor<PinInfo> recoverAll() {
+        reconcile();
         return recoverThose(cid -> true);
     }
 
     @Override
     public final Cursor<PinInfo> recoverRetryable() {
+        catchUp.node().reconcileNow(state.get(), ipfs.get(), NodeSync.Listing.PACED, RECOVER_WAIT);
         return recoverThose(cid -> !failedPermanently(cid));
     }
 
     private Cursor<PinInfo> recoverThose(Predicate<Cid> wanted) {
-        reconcile();
         engine.resetDeferred();
         return statuses.open().filter(cid -> wanted.test(cid) && retried(cid)).map(statuses::known);
     }

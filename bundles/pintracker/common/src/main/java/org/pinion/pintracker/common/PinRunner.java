@@ -15,11 +15,11 @@ package org.pinion.pintracker.common;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -121,8 +121,11 @@ final class PinRunner {
     /** Defers a pin to the catch-up, which finds every CID of the pin set that has no row. */
     private void defer(Pin pin, @Nullable TrackRow row) {
         Cid cid = pin.cid();
-        // Only its row permits a downgrade, so that row stays for the periodic recovery.
-        if (row == null || row.needsDowngradeTo(pin)) {
+        if (row != null && row.satisfies(pin)) {
+            return; // pinning it again would only have confirmed the copy
+        }
+        // Only its row permits a downgrade, and leads to the unpin of a copy.
+        if (row == null || row.needsDowngradeTo(pin) || row.phase() == TrackRow.Phase.PINNED) {
             results.report(cid, TrackerStatus.PIN_QUEUED, 0);
         } else {
             results.forget(cid, TrackerStatus.PIN_QUEUED);
@@ -144,27 +147,32 @@ final class PinRunner {
         figures.begun();
     }
 
-    /** Ends the operations of completed pins with one write, and returns the pins of those that were not replaced. */
-    List<Pin> recordCompleted(List<CompletedPins.Completion> completions) {
-        List<TrackerOperation> ended = new ArrayList<>();
-        List<Pin> pins = new ArrayList<>();
-        Map<Cid, TrackRow> rows = new LinkedHashMap<>();
-        for (CompletedPins.Completion next : completions) {
-            if (isCurrent(next.operation())) {
-                figures.succeeded();
-                ended.add(next.operation());
-                pins.add(next.pin());
-                rows.put(next.operation().cid(), TrackRow.pinned(next.pin(), clock.millis()));
-            }
-        }
+    /**
+     * Ends the operations of completed pins with one write, and returns the pins whose depth has changed while they ran.
+     *
+     * @param current reads a pin from the pin set
+     */
+    List<Pin> recordCompleted(List<CompletedPins.Completion> completions, Function<Cid, Optional<Pin>> current) {
+        List<CompletedPins.Completion> ended =
+                completions.stream().filter(next -> isCurrent(next.operation())).toList();
+        List<Pin> changed = new ArrayList<>();
+        List<Tracked> rows = new ArrayList<>();
         try {
+            for (CompletedPins.Completion next : ended) {
+                figures.succeeded();
+                Pin now = current.apply(next.pin().cid()).orElse(null);
+                rows.add(new Tracked(next.pin().cid(), now, TrackRow.pinned(next.pin(), clock.millis())));
+                if (now != null && now.maxDepth() != next.pin().maxDepth()) {
+                    changed.add(now);
+                }
+            }
             if (!rows.isEmpty()) {
                 results.pinned(rows);
             }
         } finally {
-            ended.forEach(operations::end);
+            ended.forEach(next -> operations.end(next.operation()));
         }
-        return pins;
+        return changed;
     }
 
     /** False if an opposing operation has replaced this one. */

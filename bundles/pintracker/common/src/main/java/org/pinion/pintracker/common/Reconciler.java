@@ -24,13 +24,14 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.state.PinState;
 
 /**
- * Compares the rows with the actual pins of the IPFS node. The node's pins are streamed into marks in the datastore;
- * then the pin set, the rows and the marks are merged in batches, so no set is ever in memory. One reconciliation runs
- * at a time, on a worker.
+ * Compares the rows with the actual pins of the IPFS node. It streams the node's pins, which shows what the rows lack,
+ * and then reads the rows, of which a {@link CidFilter} shows what the node lacks. So it writes nothing, and memory is bounded. A loss
+ * that the filter hides is found by a later reconciliation. Runs on one worker at a time.
  */
 final class Reconciler {
     private static final int BATCH = 512;
@@ -42,6 +43,13 @@ final class Reconciler {
     private final IpfsConnector ipfs;
     private final PinAssignment assignment;
     private final AbstractTracker.LostRow missing;
+    private final long startMillis;
+    private final CidFilter listed;
+    private @Nullable Cursor<IpfsPin> nodePins;
+    private boolean allListed;
+    private @Nullable Cid compared;
+    private boolean more = true;
+    private long foreign;
 
     /**
      * A change that the reconciliation found.
@@ -53,84 +61,99 @@ final class Reconciler {
     record Correction(
             Cid cid, @Nullable TrackRow expected, @Nullable TrackRow row) {}
 
-    /**
-     * A snapshot of the node's pins.
-     *
-     * @param marks the pins, in the datastore
-     * @param startMillis when the listing began, in milliseconds since the epoch
-     */
-    record Marked(TrackRows.Marks marks, long startMillis) {}
-
-    /**
-     * A batch of corrections.
-     *
-     * @param corrections sorted by CID
-     * @param last the CID after which the next batch begins; null if this is the last
-     */
-    record Found(List<Correction> corrections, @Nullable Cid last) {}
-
     Reconciler(
             PinState state,
             TrackRows rows,
             IpfsConnector ipfs,
             PinAssignment assignment,
-            AbstractTracker.LostRow missing) {
+            AbstractTracker.LostRow missing,
+            Instant start) {
         this.state = state;
         this.missing = missing;
         this.rows = rows;
         this.ipfs = ipfs;
         this.assignment = assignment;
+        startMillis = start.toEpochMilli();
+        listed = new CidFilter(Math.max(state.size(), rows.count(TrackRow.Phase.PINNED)), startMillis);
     }
 
-    /**
-     * Records the node's pins for {@link #compare}.
-     *
-     * @param now the start of the reconciliation
-     */
-    Marked mark(Instant now) {
-        TrackRows.Marks marks = rows.marks();
-        mark(marks);
-        return new Marked(marks, now.toEpochMilli());
+    boolean hasMore() {
+        return more;
     }
 
-    /** Pins that neither the pin set nor the tracker knows belong to the node's user and are not marked. */
-    private void mark(TrackRows.Marks marks) {
-        ipfs.pins(EnumSet.of(IpfsPinStatus.RECURSIVE, IpfsPinStatus.DIRECT))
-                .filter(pin -> state.contains(pin.cid()) || rows.get(pin.cid()) != null)
-                .forEach(pin -> marks.add(pin.cid(), pin.status().number()));
+    /** The digest of the node's pins that belong to its user, and not to the tracker. */
+    long foreign() {
+        return foreign;
     }
 
-    /**
-     * Returns the next batch of corrections. The last batch deletes the marks; after a failure the next reconciliation
-     * does.
-     *
-     * @param after the end of the previous batch; null to start at the first CID
-     */
-    Found compare(Marked marked, @Nullable Cid after) {
+    /** Returns the next corrections, possibly none. */
+    List<Correction> nextBatch() {
         List<Correction> found = new ArrayList<>();
-        try (Cursor<Tracked> all = new TrackedCursor(state.list(after), rows.list(after));
-                Cursor<TrackRows.Mark> marks = marked.marks.list(after)) {
-            TrackRows.Mark mark = marks.next();
-            for (Tracked tracked = all.next(); tracked != null; tracked = all.next()) {
-                while (mark != null && mark.cid().compareTo(tracked.cid()) < 0) {
-                    mark = marks.next();
+        if (!allListed) {
+            readNode(found);
+        }
+        if (allListed) {
+            readRows(found);
+        }
+        return found;
+    }
+
+    private void readNode(List<Correction> found) {
+        Cursor<IpfsPin> pins =
+                nodePins == null ? ipfs.pins(EnumSet.of(IpfsPinStatus.RECURSIVE, IpfsPinStatus.DIRECT)) : nodePins;
+        nodePins = pins;
+        while (found.size() < BATCH) {
+            IpfsPin pin = pins.next();
+            if (pin == null) {
+                allListed = true;
+                close();
+                return;
+            }
+            TrackRow row = rows.get(pin.cid());
+            Tracked tracked = withPin(pin.cid(), row);
+            if (row != null || tracked.pin() != null) {
+                listed.add(pin.cid());
+            }
+            if (row == null && TrackRules.todo(tracked, assignment) == TrackRules.Todo.NOTHING) {
+                foreign += RowTotals.term(pin.cid(), pin.status());
+            }
+            check(tracked, pin.status(), found);
+        }
+    }
+
+    private void readRows(List<Correction> found) {
+        try (Cursor<Tracked> all = rows.list(compared)) {
+            while (found.size() < BATCH) {
+                Tracked next = all.next();
+                if (next == null) {
+                    more = false;
+                    return;
                 }
-                boolean isMarked = mark != null && mark.cid().equals(tracked.cid());
-                IpfsPinStatus held =
-                        mark != null && isMarked ? IpfsPinStatus.ofNumber(mark.ipfsStatus()) : IpfsPinStatus.UNPINNED;
-                Correction correction = changedSince(tracked, marked.startMillis)
-                        ? null
-                        : correct(tracked, held, assignment, missing, marked.startMillis);
-                if (correction != null) {
-                    found.add(correction);
-                }
-                if (found.size() >= BATCH) {
-                    return new Found(List.copyOf(found), tracked.cid());
+                compared = next.cid();
+                if (!listed.mayContain(next.cid())) {
+                    check(withPin(next.cid(), next.row()), IpfsPinStatus.UNPINNED, found);
                 }
             }
         }
-        marked.marks.close();
-        return new Found(List.copyOf(found), null);
+    }
+
+    private Tracked withPin(Cid cid, @Nullable TrackRow row) {
+        return new Tracked(cid, state.get(cid).orElse(null), row);
+    }
+
+    private void check(Tracked tracked, IpfsPinStatus held, List<Correction> found) {
+        Correction correction =
+                changedSince(tracked, startMillis) ? null : correct(tracked, held, assignment, missing, startMillis);
+        if (correction != null) {
+            found.add(correction);
+        }
+    }
+
+    /** Ends the listing of the node's pins. */
+    void close() {
+        if (nodePins != null) {
+            nodePins.close();
+        }
     }
 
     /**
@@ -159,8 +182,7 @@ final class Reconciler {
             return adopt ? new Correction(tracked.cid(), null, TrackRow.pinned(pin, nowMillis)) : null;
         }
         if (held.isPinned(pin.maxDepth())) {
-            boolean right =
-                    row != null && row.phase() == TrackRow.Phase.PINNED && row.recursive() == (pin.maxDepth() != 0);
+            boolean right = row != null && row.satisfies(pin);
             return right ? null : new Correction(tracked.cid(), row, TrackRow.pinned(pin, nowMillis));
         }
         // a CID without a row was never pinned here and still has to be queued
@@ -168,7 +190,7 @@ final class Reconciler {
         return lost ? new Correction(tracked.cid(), row, missing.at(nowMillis)) : null;
     }
 
-    /** Whether a CID was added or changed after the node was listed, so that its mark may be stale. */
+    /** Whether a CID was added or changed after the node was listed, so that the list may be stale. */
     private static boolean changedSince(Tracked tracked, long startMillis) {
         TrackRow row = tracked.row();
         if (row != null) {

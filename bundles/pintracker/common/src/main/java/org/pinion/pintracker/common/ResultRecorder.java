@@ -14,7 +14,6 @@
 package org.pinion.pintracker.common;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.queue.OperationTable;
@@ -48,9 +47,9 @@ final class ResultRecorder {
     }
 
     /** Records completed pins in one write. */
-    void pinned(Map<Cid, TrackRow> completed) {
-        write(completed.keySet(), () -> rows.putAll(completed));
-        completed.forEach((cid, row) -> report(cid, TrackerStatus.PINNED, row.attempts()));
+    void pinned(List<Tracked> completed) {
+        write("completed pins", () -> rows.putAll(completed));
+        completed.forEach(tracked -> report(tracked.cid(), TrackerStatus.PINNED, 0));
     }
 
     /** Deletes the row of a CID and reports its new status. */

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.pintracker.common.UnfinishedIndex.Section;
 import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
@@ -49,7 +50,7 @@ final class StatusReader {
      *
      * @param clock the wall clock
      * @param engine has the operations, and corrects rows
-     * @param catchUp knows whether more operations will be queued
+     * @param catchUp derives corrections
      * @param rows the tracker's rows
      * @param self this peer
      * @param pins the pin set; throws {@code UNAVAILABLE} while it is unavailable
@@ -86,23 +87,28 @@ final class StatusReader {
         if (node != null && !self.knowsNode()) {
             self.ask(node);
         }
-        // pins that the catch-up has yet to queue are reported as queued, although they have no operation
-        boolean operationsOnly = filter.excludes(
-                        TrackerStatus.PINNED,
-                        TrackerStatus.UNEXPECTEDLY_UNPINNED,
-                        TrackerStatus.SHARDED,
-                        TrackerStatus.REMOTE)
-                && !((catchUp.isPending() || engine.operations().hasDeferredUsers())
-                        && filter.matches(TrackerStatus.PIN_QUEUED));
-        Cursor<Tracked> all = operationsOnly
-                ? new OperationsCursor(rows.failed(), engine.operations().cids()).map(cid -> tracked(cid, set))
-                : new TrackedCursor(set.list(null), rows.list(null)).filter(tracked -> tracked.pin() != null);
-        return all.map(this::info).filter(info -> filter.matches(info.status().status()));
+        return candidates(set, filter)
+                .map(this::info)
+                .filter(info -> filter.matches(info.status().status()));
+    }
+
+    private Cursor<Tracked> candidates(PinState set, StatusFilter filter) {
+        UnfinishedPins unfinished = engine.unfinished();
+        if (!filter.excludes(TrackerStatus.PINNED, TrackerStatus.SHARDED, TrackerStatus.REMOTE)) {
+            return unfinished.walk(set, null).filter(tracked -> tracked.pin() != null);
+        }
+        Cursor<Tracked> found = filter.matches(TrackerStatus.PIN_QUEUED)
+                ? unfinished.list(set, Section.WAITING, Section.FAILED)
+                : unfinished.list(set, Section.FAILED);
+        // A pin that was removed is listed only while its unpin is open.
+        return found.filter(
+                tracked -> tracked.pin() != null || info(tracked).status().status() != TrackerStatus.UNPINNED);
     }
 
     /** Lists the CIDs that still need an operation. */
     Cursor<Cid> open() {
-        return new TrackedCursor(pins.get().list(null), rows.list(null))
+        return engine.unfinished()
+                .list(pins.get(), Section.values())
                 .filter(tracked -> TrackRules.todo(tracked, self.assignment()) != TrackRules.Todo.NOTHING)
                 .filter(tracked -> !isKeptAfterUnpin(tracked))
                 .map(Tracked::cid);

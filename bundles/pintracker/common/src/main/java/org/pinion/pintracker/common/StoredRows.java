@@ -13,49 +13,66 @@
  */
 package org.pinion.pintracker.common;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.pintracker.common.share.PinAssignment;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.state.PinState;
 
 /**
- * Stores the tracker's rows, and the marks of a reconciliation, in the datastore. Writes are not synced, because lost
- * rows are rebuilt from the pin set and the IPFS node. Only the tracker's lane writes rows, and only the running
- * reconciliation writes marks; any thread reads.
+ * Stores the tracker's rows in the datastore, atomically with their totals and their entries in the index of unfinished pins. Writes
+ * are not synced, because lost rows are rebuilt from the pin set and the IPFS node. Only the tracker's lane writes; any thread reads.
  *
  * <pre>
- * r &lt;CID bytes&gt; = row        m &lt;CID bytes&gt; = one byte, the pin status on the IPFS node
+ * r &lt;CID bytes&gt; = row        c = the totals, absent until all rows are counted
  * </pre>
  */
 public final class StoredRows implements TrackRows {
-    private static final byte ROW = 'r';
-    private static final byte MARK = 'm';
-    private static final int MARKS_AT_ONCE = 512;
+    private static final CidKeys ROWS = new CidKeys('r');
+    private static final byte[] TOTALS = {'c'};
     private static final int MOST_UNWRITTEN = 10_000;
+    private static final int COUNTED_AT_ONCE = 4_096;
 
     private final Part<Datastore> store;
-    private final AtomicLongArray counts = new AtomicLongArray(TrackRow.Phase.values().length);
-    /** Whether {@link #counts} match the datastore. */
-    private volatile boolean counted;
+    private final Part<PinState> state;
+    private final UnfinishedIndex index;
+
     /** Rows that a full disk refused. They stay in memory so that the status can report the full disk. */
     private final Map<Cid, TrackRow> unwritten = new ConcurrentHashMap<>();
 
-    /** Looks up the current datastore for each call. */
-    public StoredRows(Part<Datastore> store) {
+    private @Nullable Datastore loadedFrom;
+    private volatile RowTotals totals = new RowTotals();
+    private boolean exact;
+
+    /** While the rows are being counted, the totals of those up to {@link #recountedTo}. */
+    private @Nullable RowTotals recount;
+
+    private @Nullable Cid recountedTo;
+    private volatile boolean refreshesTimes;
+
+    StoredRows(Part<Datastore> store, Part<PinState> state, PinAssignment assignment) {
         this.store = store;
+        this.state = state;
+        index = new UnfinishedIndex(store, assignment);
+    }
+
+    UnfinishedIndex index() {
+        return index;
     }
 
     @Override
@@ -71,158 +88,167 @@ public final class StoredRows implements TrackRows {
     @Override
     public @Nullable TrackRow get(Cid cid) {
         TrackRow late = unwritten.get(cid);
-        return late == null ? stored(cid) : late;
+        return late == null ? written(cid) : late;
     }
 
-    private @Nullable TrackRow stored(Cid cid) {
-        byte[] value = store.get().get(Space.TRACKER, key(ROW, cid));
+    /** The row on which the totals and the index are based. */
+    @Nullable
+    TrackRow written(Cid cid) {
+        byte[] value = store.get().get(Space.TRACKER, ROWS.of(cid));
         return value == null ? null : TrackRow.decode(value);
+    }
+
+    Set<Cid> unwritten() {
+        return unwritten.keySet();
+    }
+
+    /** Whether a pin that was pinned again gets a new time in its row. Only a running listing of the node's pins needs that write. */
+    void refreshTimes(boolean on) {
+        refreshesTimes = on;
     }
 
     @Override
     public void put(Cid cid, TrackRow row) {
-        putAll(Map.of(cid, row));
+        putAll(List.of(withPin(cid, row)));
     }
 
     @Override
-    public void putAll(Map<Cid, TrackRow> rows) {
-        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-        List<TrackRow> replaced = new ArrayList<>();
-        rows.forEach((cid, row) -> {
-            TrackRow old = stored(cid);
-            if (old != null) {
-                replaced.add(old);
-            }
-            batch.put(Space.TRACKER, key(ROW, cid), row.encode());
-        });
+    public void putAll(List<Tracked> rows) {
         try {
-            store.get().write(batch, Durability.LATER);
+            write(rows, Purpose.RECORDS);
+            rows.forEach(tracked -> unwritten.remove(tracked.cid()));
         } catch (ClusterException e) {
             if (e.code() != ErrorCode.STORAGE || unwritten.size() >= MOST_UNWRITTEN) {
                 throw e;
             }
-            unwritten.putAll(rows);
-            return;
+            rows.forEach(tracked -> unwritten.put(tracked.cid(), Objects.requireNonNull(tracked.row())));
         }
-        replaced.forEach(old -> count(old, -1));
-        rows.forEach((cid, row) -> {
-            unwritten.remove(cid);
-            count(row, 1);
-        });
     }
 
     @Override
     public void delete(Cid cid) {
         unwritten.remove(cid);
-        TrackRow old = stored(cid);
-        if (old != null) {
-            store.get().write(new WriteBatch().delete(Space.TRACKER, key(ROW, cid)), Durability.LATER);
-            count(old, -1);
+        write(List.of(withPin(cid, null)), Purpose.MAKING_ROOM);
+    }
+
+    private Tracked withPin(Cid cid, @Nullable TrackRow row) {
+        return new Tracked(cid, state.get().get(cid).orElse(null), row);
+    }
+
+    private void write(List<Tracked> rows, Purpose purpose) {
+        Datastore current = loaded();
+        WriteBatch batch = new WriteBatch(purpose);
+        RowTotals all = totals.copy();
+        RowTotals counted = recount == null ? null : recount.copy();
+        for (Tracked now : rows) {
+            Cid cid = now.cid();
+            TrackRow before = written(cid);
+            stageRow(batch, cid, before, now.row());
+            index.stage(batch, now, before);
+            all.replace(cid, before, now.row());
+            if (counted != null && recountedTo != null && cid.compareTo(recountedTo) <= 0) {
+                counted.replace(cid, before, now.row());
+            }
+        }
+        if (!batch.isEmpty()) {
+            current.write(exact ? batch.put(Space.TRACKER, TOTALS, all.encode()) : batch, Datastore.Durability.LATER);
+            totals = all;
+            recount = counted;
+        }
+    }
+
+    private void stageRow(WriteBatch batch, Cid cid, @Nullable TrackRow before, @Nullable TrackRow row) {
+        if (row == null) {
+            if (before != null) {
+                batch.delete(Space.TRACKER, ROWS.of(cid));
+            }
+        } else if (refreshesTimes || !row.confirms(before)) {
+            batch.put(Space.TRACKER, ROWS.of(cid), row.encode());
         }
     }
 
     @Override
     public Cursor<Tracked> list(@Nullable Cid after) {
-        return scan(ROW, after).map(row -> new Tracked(cid(row.key()), null, TrackRow.decode(row.value())));
-    }
-
-    /** Skips the scan if there are no failures, which is the usual case. */
-    @Override
-    public Cursor<Tracked> failed() {
-        if (counted && count(TrackRow.Phase.PIN_ERROR) + count(TrackRow.Phase.UNPIN_ERROR) == 0) {
-            return Cursor.empty();
-        }
-        return scan(ROW, null)
-                .filter(row -> TrackRow.isFailure(row.value()))
-                .map(row -> new Tracked(cid(row.key()), null, TrackRow.decode(row.value())));
+        return ROWS.scan(store.get(), after).map(row -> new Tracked(ROWS.cid(row), null, TrackRow.decode(row.value())));
     }
 
     @Override
     public long count(TrackRow.Phase phase) {
-        return counts.get(phase.ordinal());
+        return Math.max(0, totals.count(phase));
     }
 
-    /** Counts all rows in one call, which takes about a second per million. */
+    /** The digest of the pinned rows, if they are counted. Runs in the lane. */
+    OptionalLong digest() {
+        loaded();
+        return exact ? OptionalLong.of(totals.digest()) : OptionalLong.empty();
+    }
+
+    /** Reads only the totals. */
     @Override
     public @Nullable Cid load(@Nullable Cid after) {
-        counted = false;
-        long[] found = new long[counts.length()];
-        scan(ROW, null)
-                .forEach(row -> found[TrackRow.decode(row.value()).phase().ordinal()]++);
-        for (int phase = 0; phase < found.length; phase++) {
-            counts.set(phase, found[phase]);
-        }
-        counted = true;
+        loaded();
         return null;
     }
 
-    private void count(TrackRow row, int by) {
-        counts.addAndGet(row.phase().ordinal(), by);
+    private Datastore loaded() {
+        Datastore current = store.get();
+        if (!current.equals(loadedFrom)) {
+            RowTotals found = RowTotals.decode(derived(TOTALS));
+            exact = found != null;
+            totals = found == null ? new RowTotals() : found;
+            recount = exact ? null : new RowTotals();
+            recountedTo = null;
+            loadedFrom = current;
+        }
+        return current;
     }
 
-    @Override
-    public Marks marks() {
-        clearMarks();
-        return new StoredMarks();
-    }
-
-    private void clearMarks() {
-        store.get()
-                .write(
-                        new WriteBatch().deleteRange(Space.TRACKER, new byte[] {MARK}, new byte[] {MARK + 1}),
-                        Durability.LATER);
-    }
-
-    /** In the datastore: no set of CIDs is ever in memory. */
-    private final class StoredMarks implements Marks {
-        private WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-
-        @Override
-        public void add(Cid cid, int ipfsStatus) {
-            batch.put(Space.TRACKER, key(MARK, cid), new byte[] {(byte) ipfsStatus});
-            if (batch.changes().size() >= MARKS_AT_ONCE) {
-                write();
-            }
-        }
-
-        private void write() {
-            store.get().write(batch, Durability.LATER);
-            batch = new WriteBatch(Purpose.RECORDS);
-        }
-
-        @Override
-        public Cursor<Mark> list(@Nullable Cid after) {
-            if (!batch.isEmpty()) {
-                write();
-            }
-            return scan(MARK, after).map(row -> new Mark(cid(row.key()), row.value()[0]));
-        }
-
-        @Override
-        public void close() {
-            if (isThere()) {
-                clearMarks(); // otherwise the next reconciliation clears them
-            }
+    /** Reads a row that can be made again, so that a corrupt one counts as missing. */
+    byte @Nullable [] derived(byte[] key) {
+        try {
+            return store.get().get(Space.TRACKER, key);
+        } catch (CorruptDataException unreadable) {
+            return null;
         }
     }
 
-    private Cursor<Row> scan(byte prefix, @Nullable Cid after) {
-        byte[] from = {prefix};
-        if (after != null) {
-            byte[] last = key(prefix, after);
-            from = java.util.Arrays.copyOf(last, last.length + 1); // the first key after it
+    /** Stages the removal of the totals and the index, which an earlier release may have left behind the rows. */
+    void dropDerived(WriteBatch batch) {
+        startRecount();
+        exact = false;
+        index.clear(batch.delete(Space.TRACKER, TOTALS));
+    }
+
+    /** The present totals are reported until {@link #countMore} has ended. */
+    void startRecount() {
+        loaded();
+        recount = new RowTotals();
+        recountedTo = null;
+    }
+
+    /** Counts the next rows, if a count is running, and returns whether more are left. */
+    boolean countMore() {
+        Datastore current = loaded();
+        RowTotals counted = recount;
+        if (counted == null) {
+            return false;
         }
-        return store.get().scan(Space.TRACKER, from, new byte[] {(byte) (prefix + 1)});
-    }
-
-    private static byte[] key(byte prefix, Cid cid) {
-        java.nio.ByteBuffer out = java.nio.ByteBuffer.allocate(1 + cid.size());
-        out.put(prefix);
-        cid.writeTo(out);
-        return out.array();
-    }
-
-    private static Cid cid(byte[] key) {
-        return Cid.ofBytes(java.util.Arrays.copyOfRange(key, 1, key.length));
+        List<Tracked> some = list(recountedTo).take(COUNTED_AT_ONCE);
+        for (Tracked tracked : some) {
+            counted.replace(tracked.cid(), null, tracked.row());
+            recountedTo = tracked.cid();
+        }
+        if (some.size() == COUNTED_AT_ONCE) {
+            return true;
+        }
+        totals = counted;
+        recount = null;
+        exact = true;
+        if (!Arrays.equals(derived(TOTALS), counted.encode())) {
+            current.write(
+                    new WriteBatch(Purpose.MAKING_ROOM).put(Space.TRACKER, TOTALS, counted.encode()),
+                    Datastore.Durability.LATER);
+        }
+        return false;
     }
 }

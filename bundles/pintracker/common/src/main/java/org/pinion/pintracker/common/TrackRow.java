@@ -100,6 +100,16 @@ public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMi
         return recursive && pin.maxDepth() == 0;
     }
 
+    /** Whether this row records a complete copy in the pin's mode. */
+    boolean satisfies(Pin pin) {
+        return phase == Phase.PINNED && recursive == (pin.maxDepth() != 0);
+    }
+
+    /** Whether this row records the same complete copy as an earlier one. */
+    boolean confirms(@Nullable TrackRow previous) {
+        return phase == Phase.PINNED && previous != null && previous.phase == phase && previous.recursive == recursive;
+    }
+
     /** Returns the row of a pin that the IPFS node has in the pin's mode. */
     static TrackRow pinned(Pin pin, long sinceMillis) {
         return pinned(sinceMillis).withRecursive(pin.maxDepth() != 0);
@@ -126,12 +136,6 @@ public record TrackRow(Phase phase, int attempts, boolean priority, long sinceMi
                 .putLong(sinceMillis)
                 .put(text)
                 .array();
-    }
-
-    /** Whether an encoded row records a failure, without decoding it. */
-    static boolean isFailure(byte[] bytes) {
-        return bytes.length >= HEAD_BYTES
-                && (bytes[1] == Phase.PIN_ERROR.number || bytes[1] == Phase.UNPIN_ERROR.number);
     }
 
     /**

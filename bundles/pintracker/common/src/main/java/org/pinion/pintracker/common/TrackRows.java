@@ -13,7 +13,7 @@
  */
 package org.pinion.pintracker.common;
 
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
@@ -39,14 +39,6 @@ public interface TrackRows {
     @Nullable
     Cid load(@Nullable Cid after);
 
-    /** Rows of operations that failed, sorted by CID. */
-    default Cursor<Tracked> failed() {
-        return list(null).filter(tracked -> {
-            TrackRow row = tracked.row();
-            return row != null && row.phase().isFailure();
-        });
-    }
-
     /** The row of a CID, or null. */
     @Nullable
     TrackRow get(Cid cid);
@@ -54,10 +46,8 @@ public interface TrackRows {
     /** Stores the row of a CID. Runs in the lane. */
     void put(Cid cid, TrackRow row);
 
-    /** Stores several rows, in one write if possible. Runs in the lane. */
-    default void putAll(Map<Cid, TrackRow> rows) {
-        rows.forEach(this::put);
-    }
+    /** Stores the rows of distinct CIDs in one write. Each comes with its pin as just read from the pin set. Runs in the lane. */
+    void putAll(List<Tracked> rows);
 
     /** Deletes the row of a CID. Runs in the lane. */
     void delete(Cid cid);
@@ -67,32 +57,4 @@ public interface TrackRows {
 
     /** The number of rows in a phase, from a counter rather than a scan. */
     long count(TrackRow.Phase phase);
-
-    /** Starts the marks of a new reconciliation and discards earlier ones. */
-    Marks marks();
-
-    /** The pins of the IPFS node, added in any order and read in CID order. For one reconciliation at a time. */
-    interface Marks extends AutoCloseable {
-        /** Adds the pin status of a CID. */
-        void add(Cid cid, int ipfsStatus);
-
-        /**
-         * Lists the marks in CID order. No mark may be added afterwards.
-         *
-         * @param after the CID after which to start; null to start at the first
-         */
-        Cursor<Mark> list(@Nullable Cid after);
-
-        /** Deletes the marks. */
-        @Override
-        void close();
-    }
-
-    /**
-     * The pin status of a CID on the IPFS node.
-     *
-     * @param cid the content
-     * @param ipfsStatus the number of the {@code IpfsPinStatus}
-     */
-    record Mark(Cid cid, int ipfsStatus) {}
 }

@@ -52,9 +52,7 @@ final class TrackRules {
         if (assignment.isElsewhere(pin)) {
             return row == null ? Todo.NOTHING : Todo.UNPIN_REMOTE;
         }
-        return row == null || row.phase() != TrackRow.Phase.PINNED || row.needsDowngradeTo(pin)
-                ? Todo.PIN
-                : Todo.NOTHING;
+        return row == null || !row.satisfies(pin) ? Todo.PIN : Todo.NOTHING;
     }
 
     /** Returns the status of a CID. */

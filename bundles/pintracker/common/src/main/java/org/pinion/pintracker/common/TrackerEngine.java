@@ -16,6 +16,7 @@ package org.pinion.pintracker.common;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -25,7 +26,6 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.intake.PinThrottle;
 import org.pinion.pintracker.common.intake.PinsetChangeQueue;
 import org.pinion.pintracker.common.queue.OperationTable;
-import org.pinion.pintracker.common.queue.QueueRefill;
 import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.pintracker.common.reporting.FailureLog;
 import org.pinion.pintracker.common.reporting.OperationObserver;
@@ -83,6 +83,7 @@ final class TrackerEngine {
     private final NodePinWriter nodePins;
     private final CopyReleases releases;
     private final QueueRefill refill;
+    private final UnfinishedPins unfinished;
     private volatile TrackerSettings settings;
     private volatile boolean closing;
     private final OperationObserver observer;
@@ -95,6 +96,7 @@ final class TrackerEngine {
      * @param name the tracker's name in threads and logs, for example {@code pintracker.map}
      * @param follower whether {@code ipfs-cluster-follow} runs this peer
      * @param rows the tracker's rows
+     * @param stored the same rows in the datastore
      * @param assignment decides which pins this peer must hold
      * @param state the pin set
      * @param ipfs the IPFS node
@@ -108,6 +110,7 @@ final class TrackerEngine {
             String name,
             boolean follower,
             TrackRows rows,
+            StoredRows stored,
             PinAssignment assignment,
             Part<PinState> state,
             Part<IpfsConnector> ipfs,
@@ -145,7 +148,8 @@ final class TrackerEngine {
         results = new ResultRecorder(log, rows, dependencies.listener, intake::missed);
         this.settings = settings;
         operations = new OperationTable(() -> this.settings.queueLimits());
-        refill = new QueueRefill(lane, operations, workLeft);
+        unfinished = new UnfinishedPins(executors, lane, operations, dependencies);
+        refill = new QueueRefill(lane, operations, unfinished, dependencies.stored.index(), this::offer, workLeft);
         FailureLog failures = new FailureLog(log, lane);
         retries = new RetryScheduler(lane, executors::nanoTime, this::tryAgain);
         retention = new Retention(new Retention.Dependencies(
@@ -205,6 +209,10 @@ final class TrackerEngine {
     /** All operations, for reading. */
     OperationTable operations() {
         return operations;
+    }
+
+    UnfinishedPins unfinished() {
+        return unfinished;
     }
 
     /** The copies that are kept although they are allocated elsewhere. */
@@ -299,6 +307,7 @@ final class TrackerEngine {
     }
 
     private void take(Pin pin, boolean removed) {
+        unfinished.updateLater();
         if (closing || pin.type() == PinType.META) {
             return;
         }
@@ -363,11 +372,15 @@ final class TrackerEngine {
         }
     }
 
+    private void offer(Cid cid) {
+        retryNow(cid, false);
+        dispatch();
+    }
+
     /** Retries a CID whose backoff has elapsed. */
     private void tryAgain(Cid cid) {
         try {
-            retryNow(cid, false);
-            dispatch();
+            offer(cid);
         } catch (ClusterException e) {
             log.debug("{} will be retried when the datastore is available: {}", cid, e.getMessage());
         }
@@ -455,6 +468,7 @@ final class TrackerEngine {
             pinning.dispatch(node, pins);
             unpinning.dispatch(node);
             refill.check(pins);
+            unfinished.updateLater();
         }
         releases.check();
         Runnable waiting = waitsForRoom;
@@ -484,13 +498,10 @@ final class TrackerEngine {
 
     private void pinsCompleted(List<CompletedPins.Completion> batch) {
         try {
-            for (Pin pin : runner.recordCompleted(batch)) {
-                PinState pins = state.now();
-                Pin now = pins == null ? null : pins.get(pin.cid()).orElse(null);
-                if (now != null && now.maxDepth() != pin.maxDepth()) {
-                    trackNow(now); // the depth changed while the pin was running
-                }
-            }
+            // Without the pin set they are indexed as surplus, where the next catch-up looks at them.
+            PinState pins = state.now();
+            runner.recordCompleted(batch, cid -> pins == null ? Optional.empty() : pins.get(cid))
+                    .forEach(this::trackNow);
         } catch (ClusterException unreadable) {
             intake.missed();
         }

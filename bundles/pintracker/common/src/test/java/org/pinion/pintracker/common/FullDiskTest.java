@@ -45,7 +45,7 @@ class FullDiskTest {
     private final AbstractTracker tracker =
             new AbstractTracker(
                     new AbstractTracker.Kind(
-                            "pintracker.test", StoredRows::new, TrackerSettings.DEFAULT, TrackRow::lost),
+                            "pintracker.test", stored -> stored, TrackerSettings.DEFAULT, TrackRow::lost),
                     world.services.context(),
                     world.executors,
                     world.secrets) {

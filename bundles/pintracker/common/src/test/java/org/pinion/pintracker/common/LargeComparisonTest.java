@@ -23,6 +23,7 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
 import org.pinion.pintracker.common.share.PinAssignment;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.part.Part;
 
 /** A pin set that the IPFS node has lost is compared part by part. */
 class LargeComparisonTest {
@@ -38,20 +39,23 @@ class LargeComparisonTest {
             all.add(TrackerFakes.cid(i));
         }
         world.serve();
-        StoredRows rows = new StoredRows(world.services.part(Datastore.class));
+        StoredRows rows = new StoredRows(
+                world.services.part(Datastore.class), Part.of(world.state), new PinAssignment(TrackerFakes.SELF));
         all.forEach(cid -> rows.put(cid, TrackRow.pinned(0)));
-        Reconciler reconciler =
-                new Reconciler(world.state, rows, world.ipfs, new PinAssignment(TrackerFakes.SELF), TrackRow::lost);
-        Reconciler.Marked marked = reconciler.mark(world.executors.clock().instant());
+        Reconciler reconciler = new Reconciler(
+                world.state,
+                rows,
+                world.ipfs,
+                new PinAssignment(TrackerFakes.SELF),
+                TrackRow::lost,
+                world.executors.clock().instant());
 
         List<Cid> found = new ArrayList<>();
-        Cid last = null;
-        do {
-            Reconciler.Found part = reconciler.compare(marked, last);
-            assertThat(part.corrections()).hasSizeLessThanOrEqualTo(512);
-            part.corrections().forEach(correction -> found.add(correction.cid()));
-            last = part.last();
-        } while (last != null);
+        while (reconciler.hasMore()) {
+            List<Reconciler.Correction> part = reconciler.nextBatch();
+            assertThat(part).hasSizeLessThanOrEqualTo(512);
+            part.forEach(correction -> found.add(correction.cid()));
+        }
 
         assertThat(found).containsExactlyInAnyOrderElementsOf(all);
     }

@@ -168,7 +168,7 @@ class LongQueueTest {
         List.copyOf(world.ipfs.pinning.values()).forEach(pin -> pin.complete(null));
         world.executors.run();
 
-        assertThat(writes).containsExactly(8);
+        assertThat(writes).as("eight rows and their totals").containsExactly(9);
         assertThat(tracker.pinned()).isEqualTo(8);
     }
 

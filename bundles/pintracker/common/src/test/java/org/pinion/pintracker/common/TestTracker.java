@@ -22,7 +22,7 @@ import org.pinion.spi.PinInfo;
 final class TestTracker extends AbstractTracker {
     TestTracker(TrackerWorld world) {
         super(
-                new Kind("pintracker.test", StoredRows::new, TrackerSettings.DEFAULT, TrackRow::lost),
+                new Kind("pintracker.test", stored -> stored, TrackerSettings.DEFAULT, TrackRow::lost),
                 world.services.context(),
                 world.executors,
                 world.secrets);

@@ -13,7 +13,8 @@
  */
 package org.pinion.pintracker.map;
 
-import java.util.Map;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.StoredRows;
@@ -21,9 +22,7 @@ import org.pinion.pintracker.common.TrackRow;
 import org.pinion.pintracker.common.TrackRow.Phase;
 import org.pinion.pintracker.common.TrackRows;
 import org.pinion.pintracker.common.Tracked;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.part.Part;
 
 /**
  * Keeps all rows in memory and writes them through to the datastore. Only the reasons of failures are read from the
@@ -42,8 +41,8 @@ final class MemoryRows implements TrackRows {
     private volatile CidTable table = new CidTable();
     private volatile boolean loaded;
 
-    MemoryRows(Part<Datastore> store) {
-        stored = new StoredRows(store);
+    MemoryRows(StoredRows stored) {
+        this.stored = stored;
     }
 
     @Override
@@ -73,7 +72,7 @@ final class MemoryRows implements TrackRows {
                     return null;
                 }
                 last = next.cid();
-                table.put(last, phase(row), row.sinceMillis());
+                remember(last, row);
             }
         }
         return last;
@@ -90,13 +89,18 @@ final class MemoryRows implements TrackRows {
 
     @Override
     public void put(Cid cid, TrackRow row) {
-        putAll(Map.of(cid, row));
+        stored.put(cid, row);
+        remember(cid, row);
     }
 
     @Override
-    public void putAll(Map<Cid, TrackRow> rows) {
+    public void putAll(List<Tracked> rows) {
         stored.putAll(rows);
-        rows.forEach((cid, row) -> table.put(cid, phase(row), row.sinceMillis()));
+        rows.forEach(tracked -> remember(tracked.cid(), Objects.requireNonNull(tracked.row())));
+    }
+
+    private void remember(Cid cid, TrackRow row) {
+        table.put(cid, phase(row), row.sinceMillis());
     }
 
     @Override
@@ -119,12 +123,6 @@ final class MemoryRows implements TrackRows {
     @Override
     public long count(Phase phase) {
         return table.count((byte) phase.ordinal()) + table.count((byte) (phase.ordinal() + RECURSIVE));
-    }
-
-    /** The marks are in the datastore, so that memory holds each CID only once. */
-    @Override
-    public Marks marks() {
-        return stored.marks();
     }
 
     private TrackRow row(Cid cid, CidTable.Entry entry) {

@@ -24,7 +24,6 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.AbstractTracker;
-import org.pinion.pintracker.common.StoredRows;
 import org.pinion.pintracker.common.TrackRow;
 import org.pinion.pintracker.common.TrackerSettings;
 import org.pinion.spi.PinInfo;
@@ -69,7 +68,7 @@ public final class StatelessTracker extends AbstractTracker {
         super(
                 new Kind(
                         "pintracker.stateless",
-                        StoredRows::new,
+                        stored -> stored,
                         TrackerSettings.of(properties, SECTION),
                         TrackRow::lost),
                 context,
@@ -97,7 +96,7 @@ public final class StatelessTracker extends AbstractTracker {
 
     @Override
     public Cursor<PinInfo> statusAll(StatusFilter filter) {
-        refresh();
+        refresh(filter);
         return super.statusAll(filter);
     }
 }

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,7 +40,7 @@ public class ScannedPinIndexes implements PinChanges, PinGroups {
 
     private final Supplier<Collection<Pin>> source;
     private final List<Cid> log = new ArrayList<>();
-    private Map<Cid, Pin> seen = Map.of();
+    private Map<Cid, Pin> seen = new LinkedHashMap<>();
     private long epoch = EPOCHS.incrementAndGet();
 
     /** Follows a pin set. */
@@ -62,8 +63,23 @@ public class ScannedPinIndexes implements PinChanges, PinGroups {
         log.add(cid);
     }
 
+    /** Logs a change as it is made; {@code pin} is null for a removal. */
+    final synchronized void changed(Cid cid, @Nullable Pin pin) {
+        if (!Objects.equals(pin, pin == null ? seen.remove(cid) : seen.put(cid, pin))) {
+            log.add(cid);
+        }
+    }
+
+    /** Whether there may be changes that were not logged as they were made. */
+    boolean needsComparison(int knownPins) {
+        return true;
+    }
+
     @Override
     public synchronized Position end() {
+        if (!needsComparison(seen.size())) {
+            return new Position(epoch, log.size());
+        }
         Map<Cid, Pin> now = new LinkedHashMap<>();
         source.get().forEach(pin -> now.put(pin.cid(), pin));
         seen.keySet().stream().filter(cid -> !now.containsKey(cid)).forEach(log::add);

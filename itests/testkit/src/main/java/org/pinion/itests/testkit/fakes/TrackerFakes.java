@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -125,16 +126,43 @@ public final class TrackerFakes {
         };
     }
 
+    private static final class ObservedPins extends TreeMap<Cid, Pin> {
+        private static final long serialVersionUID = 1L;
+
+        private transient BiConsumer<Cid, @Nullable Pin> observer = (cid, pin) -> {};
+
+        @Override
+        public @Nullable Pin put(Cid cid, Pin pin) {
+            Pin before = super.put(cid, pin);
+            observer.accept(cid, pin);
+            return before;
+        }
+
+        @Override
+        public @Nullable Pin remove(Object cid) {
+            Pin before = super.remove(cid);
+            observer.accept((Cid) cid, null);
+            return before;
+        }
+    }
+
     /** The pin set in memory. */
     public static final class State extends ScannedPinIndexes implements PinState {
         /** Empty. */
         public State() {
-            this(new TreeMap<>());
+            this(new ObservedPins());
         }
 
-        private State(TreeMap<Cid, Pin> pins) {
+        private State(ObservedPins pins) {
             super(pins);
             this.pins = pins;
+            pins.observer = this::changed;
+        }
+
+        /** Comparing a large pin set at every call would take a test minutes. */
+        @Override
+        boolean needsComparison(int knownPins) {
+            return knownPins < 100 || knownPins != pins.size();
         }
 
         /** What it holds. */

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
@@ -46,8 +47,8 @@ final class FairPinQueue {
     /** For each user with deferred pins, the queue size at which those should be fetched. */
     private final Map<String, Integer> refillAt = new HashMap<>();
 
+    private final Set<String> withRoom = new LinkedHashSet<>();
     private volatile boolean hasDeferred;
-    private boolean needsRefill;
     private int size;
     private int local;
 
@@ -67,7 +68,7 @@ final class FairPinQueue {
             unprobed.remove(queues);
         }
         if (hasDeferred && queues.size() <= refillAt.getOrDefault(queues.owner, -1)) {
-            needsRefill = true;
+            withRoom.add(queues.owner);
         }
     }
 
@@ -94,14 +95,15 @@ final class FairPinQueue {
     }
 
     boolean needsRefill() {
-        return needsRefill;
+        return !withRoom.isEmpty();
     }
 
-    /** All deferred pins are about to be offered again. */
-    void refilling() {
-        needsRefill = false;
-        hasDeferred = false;
-        refillAt.clear();
+    List<String> takeUsersWithRoom() {
+        List<String> users = List.copyOf(withRoom);
+        withRoom.clear();
+        users.forEach(refillAt::remove);
+        hasDeferred = !refillAt.isEmpty();
+        return users;
     }
 
     /** The next pin of the owner with the fewest running pins; among equals, of the one whose last turn is longest ago. */

@@ -97,7 +97,11 @@ public final class OperationTable {
 
     /** Whether a pin belongs to a user whose queue is full. It is then offered again after {@link #needsRefill}. */
     public boolean defersUser(Pin pin) {
-        String owner = OwnerQueues.ownerOf(pin);
+        return defersUser(OwnerQueues.ownerOf(pin));
+    }
+
+    /** The same for any further pin of an owner. */
+    public boolean defersUser(String owner) {
         return !owner.isEmpty() && !pins.admits(pins.of(owner));
     }
 
@@ -111,9 +115,9 @@ public final class OperationTable {
         return pins.needsRefill();
     }
 
-    /** Notes that all deferred pins are about to be offered again. */
-    public void refilling() {
-        pins.refilling();
+    /** Returns those users. The caller has to offer their deferred pins again. */
+    public List<String> takeUsersWithRoom() {
+        return pins.takeUsersWithRoom();
     }
 
     /** Queues an unpin. */
@@ -248,6 +252,14 @@ public final class OperationTable {
     /** The CIDs of all operations, sorted. */
     public List<Cid> cids() {
         return byCid.keySet().stream().sorted().toList();
+    }
+
+    /** The CIDs of the operations that have started. */
+    public List<Cid> running() {
+        return byCid.values().stream()
+                .filter(TrackerOperation::isRunning)
+                .map(TrackerOperation::cid)
+                .toList();
     }
 
     /** The number of queued pins. */

@@ -65,4 +65,13 @@ public final class PinAssignment {
             throw new IllegalStateException("every Java has SHA-256", e);
         }
     }
+
+    /** Bytes that differ whenever the assignment does. */
+    public byte[] encode() {
+        byte[] id = self.bytes();
+        return ByteBuffer.allocate(Long.BYTES + id.length)
+                .putLong(highest)
+                .put(id)
+                .array();
+    }
 }

@@ -79,7 +79,6 @@ public final class ShareLimiter {
      * @param lane the tracker's lane
      * @param assignment receives the highest rank to hold
      * @param pinned lists the CIDs that this peer has pinned after a CID, or all if it is null
-     * @param pinnedCount the number of those CIDs
      * @param store stores the weights
      * @param blocks the blocks of the IPFS node, for the size of pins
      * @param pins the size of the pin set
@@ -91,7 +90,7 @@ public final class ShareLimiter {
             Lane lane,
             PinAssignment assignment,
             Function<@Nullable Cid, Cursor<Cid>> pinned,
-            LongSupplier pinnedCount,
+
             Part<Datastore> store,
             Part<IpfsBlocks> blocks,
             LongSupplier pins,
@@ -118,7 +117,7 @@ public final class ShareLimiter {
         }
         if (wanted.isAll()) {
             take(PinAssignment.ALL);
-        } else if (highest == null && dependencies.pinnedCount.getAsLong() > 0) {
+        } else if (highest == null && !dependencies.pinned.apply(null).take(1).isEmpty()) {
             weighing = true;
             weighAfter(null);
         } else if (highest == null) {
