@@ -124,7 +124,8 @@ public final class ClusterService {
         services.add(PinStatuses.class, new StatusService(peer, pinning.shards()));
         heartbeat.register(services);
         jobs.register(services);
-        services.add(EndpointProvider.class, new OverviewEndpoint(peer, heartbeat.members(), jobs::of));
+        services.add(
+                EndpointProvider.class, new OverviewEndpoint(peer, heartbeat.members(), health.shortPins(), jobs::of));
         backup.register(services);
         health.register(services);
 

@@ -20,6 +20,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.Registrations;
+import org.pinion.cluster.copies.ShortPins;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.heartbeat.IpfsIdCache;
 import org.pinion.spi.cluster.Health;
@@ -29,6 +30,7 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.health.ReachSource;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.observations.FigureSource;
+import org.pinion.toolkit.internal.UnderReplicatedPins;
 
 /** Assembles this package: the {@link Health} and {@link ClusterHealth} services, readiness, and the checks for problems. */
 public final class HealthModule {
@@ -57,11 +59,17 @@ public final class HealthModule {
     }
 
     public void register(Registrations services) {
+        problems.replicaCounts().digests().register();
+        peer.parts().provide(UnderReplicatedPins.class, shortPins());
         services.add(AlertListener.class, alerts);
         services.add(ProblemSource.class, new IpfsNodeCheck(peer, node));
         services.add(ReachSource.class, new ReachabilityCheck(peer), ProblemSource.class);
         services.add(ClusterHealth.class, problems.history());
         services.add(ProblemSource.class, problems.replicaCounts(), FigureSource.class, PinsetListener.class);
+    }
+
+    public ShortPins shortPins() {
+        return new ShortPins(peer, problems.replicaCounts().digests());
     }
 
     public void start() {

@@ -13,27 +13,32 @@
  */
 package org.pinion.cluster.health;
 
-import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.copies.Copies;
+import org.pinion.cluster.copies.CopyCensus;
+import org.pinion.cluster.copies.CopyState;
+import org.pinion.cluster.copies.PinsetDigests;
+import org.pinion.cluster.status.PinsByHolder;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinType;
+import org.pinion.spi.state.PinGroups;
+import org.pinion.toolkit.job.JobRun;
 
 /**
- * One count of the pins that have too few or too many complete copies. It asks one peer at a time, and only while some pin
- * still lacks a copy, so a cluster whose pins go everywhere and are all here causes no traffic. Memory is bounded: a pin set
- * that is larger than a slice is counted slice by slice. Blocks; not thread-safe.
+ * One count of the pins that have too few or too many complete copies. Other peers are asked about a pin that goes everywhere only if it
+ * is not here, so a cluster that has only such pins causes no traffic. Blocks; not thread-safe.
  */
 final class ReplicaCensus {
-    /** The number of pins that are tallied at once, at eight bytes each. */
-    static final int SLICE = 2_000_000;
-
     /**
      * The most peers that are asked about pins that are allocated everywhere; a collaborative cluster can have
      * thousands.
@@ -42,12 +47,14 @@ final class ReplicaCensus {
 
     private static final int MAX_REMEMBERED = 1000;
 
-    private final Consumer<Consumer<Pin>> pins;
-    private final ReplicaReports reports;
+    private final LocalPeer local;
     private final Members members;
     private final Predicate<Pin> isNew;
     private final Set<Cid> earlier;
-    private final long seed;
+
+    /** Only refusals of trusted peers suspend the verdict; otherwise any untrusted peer could hide every lost pin. */
+    private final boolean judgesEverywhere;
+
     private final Set<Cid> confirmed = new LinkedHashSet<>();
     private final Set<Cid> suspected = new LinkedHashSet<>();
     private long tooFew;
@@ -77,33 +84,28 @@ final class ReplicaCensus {
     /**
      * Prepares a count.
      *
-     * @param pins passes each pin of the pin set to an action
      * @param isNew whether a pin is so new that its holders may not have heard of it
      * @param earlier {@link Result#lacking} of the previous count
-     * @param seed differs from count to count
      */
-    ReplicaCensus(
-            Consumer<Consumer<Pin>> pins,
-            ReplicaReports reports,
-            Members members,
-            Predicate<Pin> isNew,
-            Set<Cid> earlier,
-            long seed) {
-        this.pins = pins;
-        this.reports = reports;
+    ReplicaCensus(LocalPeer local, Members members, Predicate<Pin> isNew, Set<Cid> earlier) {
+        this.local = local;
         this.members = members;
         this.isNew = isNew;
         this.earlier = earlier;
-        this.seed = seed;
+        judgesEverywhere = members.unaskable.stream().noneMatch(members.trusted);
     }
 
-    /** Counts a pin set of that size, with about {@code slice} pins in memory at most. */
-    Result count(long size, int slice) {
-        long slices = (size + slice - 1) / slice;
-        for (long i = 0; i < slices; i++) {
-            long index = i;
-            new Slice(cid -> slices == 1 || Long.remainderUnsigned(ReplicaTally.hash(cid, ~seed), slices) == index)
-                    .count();
+    Result count(PinsetDigests digests, JobRun run) {
+        Set<PeerId> holders =
+                new PinsByHolder(local).holders(members.live, judgesEverywhere ? List.of(local.id()) : List.of());
+        holders.removeAll(members.unaskable);
+        try (CopyCensus census = new CopyCensus(local, digests, holders)) {
+            census.forEach(copies -> {
+                if (run.isStopping()) {
+                    throw new ClusterException(ErrorCode.UNAVAILABLE, "the count of copies was stopped");
+                }
+                judge(copies);
+            });
         }
         Cid example = confirmed.stream().findFirst().orElse(null);
         Set<Cid> lacking = new HashSet<>(confirmed);
@@ -111,105 +113,55 @@ final class ReplicaCensus {
         return new Result(example == null ? 0 : tooFew, tooMany, example, lacking, skipped);
     }
 
+    private void judge(Copies copies) {
+        PinGroups.Key group = copies.group();
+        Pin pin = copies.pin();
+        List<PeerId> live =
+                group.holders().stream().filter(members.live::contains).toList();
+        if (live.size() < group.replicationMin()) {
+            lacks(copies, true);
+        } else if (pin != null && isNew.test(pin)) {
+            skipped = true;
+        } else if (group.isEverywhere()) {
+            if (judgesEverywhere && !isAnywhere(copies)) {
+                lacks(copies, false);
+            }
+        } else if (group.replicationMin() > 0) {
+            List<CopyState> states = live.stream().map(peer -> at(peer, copies)).toList();
+            if (states.size() - Collections.frequency(states, CopyState.MISSING) < group.replicationMin()) {
+                lacks(copies, false);
+            }
+            tooMany += Collections.frequency(states, CopyState.COMPLETE) > group.replicationMax() ? copies.pins() : 0;
+        }
+    }
+
+    private boolean isAnywhere(Copies copies) {
+        return members.live.stream().limit(MAX_ASKED_FOR_EVERYWHERE).anyMatch(peer -> {
+            CopyState state = at(peer, copies);
+            return state == CopyState.UNVERIFIED ? members.trusted.test(peer) : state != CopyState.MISSING;
+        });
+    }
+
+    private CopyState at(PeerId peer, Copies copies) {
+        return members.unaskable.contains(peer)
+                ? CopyState.UNVERIFIED
+                : copies.at().apply(peer);
+    }
+
     /** A report can be missing because a peer lags or a call failed, so a shortage counts once it is seen twice. */
-    private void lacks(Cid cid, boolean certain) {
-        tooFew++;
-        Set<Cid> sample = certain || earlier.contains(cid) ? confirmed : suspected;
-        if (sample.size() < MAX_REMEMBERED) {
-            sample.add(cid);
+    private void lacks(Copies copies, boolean certain) {
+        tooFew += copies.pins();
+        if (confirmed.size() >= MAX_REMEMBERED) {
+            return;
         }
-    }
-
-    private static int allocatedTo(Pin pin, Set<PeerId> peers) {
-        int count = 0;
-        for (PeerId peer : pin.allocations()) {
-            count += peers.contains(peer) ? 1 : 0;
-        }
-        return count;
-    }
-
-    private final class Slice {
-        private final Predicate<Cid> inSlice;
-        private final ReplicaTally minimum = new ReplicaTally(seed);
-        private final ReplicaTally everywhere = new ReplicaTally(seed);
-        private final ReplicaTally excess = new ReplicaTally(seed);
-        private final Set<PeerId> allocated = new HashSet<>();
-        private final Set<PeerId> unverified = new HashSet<>(members.unaskable);
-
-        private Slice(Predicate<Cid> inSlice) {
-            this.inSlice = inSlice;
-        }
-
-        private void count() {
-            forEachPin(this::expect);
-            int position = 0;
-            for (PeerId peer : members.live) {
-                boolean forAllocated = allocated.contains(peer) && !(minimum.isComplete() && excess.isComplete());
-                boolean forEverywhere = position++ < MAX_ASKED_FOR_EVERYWHERE && !everywhere.isComplete();
-                if ((forAllocated || forEverywhere) && !unverified.contains(peer)) {
-                    ask(peer);
-                }
+        Pin single = copies.pin();
+        for (Pin pin : single != null
+                ? List.of(single)
+                : local.part(PinGroups.class).get().pins(copies.group(), null).take(1)) {
+            Set<Cid> sample = certain || earlier.contains(pin.cid()) ? confirmed : suspected;
+            if (sample.size() < MAX_REMEMBERED) {
+                sample.add(pin.cid());
             }
-            tooMany += excess.satisfied();
-            // Only refusals of trusted peers suspend the verdict; otherwise any untrusted peer could hide every lost
-            // pin.
-            boolean judgeEverywhere =
-                    !everywhere.isComplete() && unverified.stream().noneMatch(members.trusted);
-            if (judgeEverywhere || !minimum.isComplete()) {
-                forEachPin(pin -> {
-                    if (pin.isEverywhere()
-                            ? judgeEverywhere && everywhere.missing(pin.cid()) > 0
-                            : minimum.missing(pin.cid()) > allocatedTo(pin, unverified)) {
-                        lacks(pin.cid(), false);
-                    }
-                });
-            }
-        }
-
-        private void expect(Pin pin) {
-            int min = pin.options().replicationMin();
-            int max = pin.options().replicationMax();
-            int live = allocatedTo(pin, members.live);
-            if (!pin.isEverywhere() && live < min) {
-                lacks(pin.cid(), true);
-            } else if (isNew.test(pin)) {
-                skipped = true;
-            } else if (pin.isEverywhere()) {
-                everywhere.expect(pin.cid(), 1);
-            } else if (min > 0) {
-                minimum.expect(pin.cid(), min);
-                pin.allocations().stream().filter(members.live::contains).forEach(allocated::add);
-                if (live > max) {
-                    excess.expect(pin.cid(), max + 1);
-                }
-            }
-        }
-
-        private void ask(PeerId peer) {
-            BitSet inMinimum = new BitSet();
-            BitSet inEverywhere = new BitSet();
-            BitSet inExcess = new BitSet();
-            boolean answered = reports.read(peer, row -> {
-                if (ReplicaReports.isComplete(row)) {
-                    excess.report(row.cid(), inExcess);
-                }
-                if (ReplicaReports.isComplete(row) || ReplicaReports.isInProgress(row)) {
-                    minimum.report(row.cid(), inMinimum);
-                    everywhere.report(row.cid(), inEverywhere);
-                }
-            });
-            if (!answered) {
-                unverified.add(peer);
-            }
-        }
-
-        private void forEachPin(Consumer<Pin> action) {
-            pins.accept(pin -> {
-                // A meta pin has no content of its own.
-                if (pin.type() != PinType.META && pin.type() != PinType.BAD && inSlice.test(pin.cid())) {
-                    action.accept(pin);
-                }
-            });
         }
     }
 }

@@ -18,16 +18,14 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
+import org.pinion.cluster.copies.PinsetDigests;
 import org.pinion.cluster.heartbeat.ClusterBoundary;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.config.ClusterConfig;
@@ -47,7 +45,6 @@ import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Scan;
 
 /**
  * Reports how many pins have fewer complete copies than they need, or more than they want. It decides when a {@link
@@ -70,14 +67,14 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
 
     private final PeerId self;
     private final Executors executors;
-    private final Scan<Cid, Pin> scan;
+    private final LocalPeer peer;
     private final Job job;
     private final Part<ClusterConfig> config;
     private final Part<Monitor> monitor;
     private final Part<TrustPolicy> trust;
     private final Part<PinState> state;
     private final ClusterBoundary boundary;
-    private final ReplicaReports reports;
+    private final PinsetDigests digests;
     private final LastingProblem problem;
     private volatile boolean due = true;
     /** Set when there are new pins, which are worth counting once they have had time to reach their holders. */
@@ -99,13 +96,13 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
     ReplicaCountJob(LocalPeer peer) {
         self = peer.id();
         executors = peer.executors();
-        scan = Scan.ofPins(peer.parts(), executors);
+        this.peer = peer;
         config = peer.part(ClusterConfig.class);
         monitor = peer.part(Monitor.class);
         trust = peer.part(TrustPolicy.class);
         state = peer.part(PinState.class);
         boundary = new ClusterBoundary(peer);
-        reports = new ReplicaReports(peer);
+        digests = new PinsetDigests(peer);
         problem = new LastingProblem(ProblemCodes.TOO_FEW_COPIES, Duration.ZERO, executors);
         nextNanos = executors.nanoTime();
         settledNanos = nextNanos;
@@ -143,6 +140,7 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
                 || monitor.latest("ping", self).isEmpty()) {
             return;
         }
+        digests.sample();
         ClusterSettings settings = config.settings();
         if (begin(members(trust, settings).live(), knownProblems, settings)) {
             job.wake();
@@ -163,11 +161,8 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
         return Next.IDLE;
     }
 
-    private void forEachPin(JobRun run, Consumer<Pin> action) {
-        scan.seek(null);
-        if (!scan.finish(run, action)) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "the count of copies was stopped");
-        }
+    PinsetDigests digests() {
+        return digests;
     }
 
     /** This peer comes first because asking it is cheapest. A follower asks nobody else, since nobody has to trust it. */
@@ -224,9 +219,7 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
         };
         ReplicaCensus.Result last = result;
         Set<Cid> earlier = last == null ? Set.of() : last.lacking();
-        ReplicaCensus.Result found = new ReplicaCensus(
-                        action -> forEachPin(run, action), reports, members, isNew, earlier, executors.nanoTime())
-                .count(state.get().size(), ReplicaCensus.SLICE);
+        ReplicaCensus.Result found = new ReplicaCensus(peer, members, isNew, earlier).count(digests, run);
         result = found;
         if (found.skippedNew()) {
             changed = true;

@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.copies.ShortPins;
 import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
@@ -36,21 +37,19 @@ import org.pinion.json.model.overview.ClusterOverview.OverviewMember;
 import org.pinion.json.model.overview.ClusterOverview.OverviewPins;
 import org.pinion.json.model.overview.ClusterOverview.OverviewProblem;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
-import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
-import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinState;
-import org.pinion.toolkit.internal.PinCopies;
 
 /** The route and command {@code overview}. It asks no offline member, and responds within seconds if one hangs. Any thread. */
 public final class OverviewEndpoint implements EndpointProvider {
@@ -59,12 +58,15 @@ public final class OverviewEndpoint implements EndpointProvider {
 
     private final LocalPeer local;
     private final MemberList members;
+    private final ShortPins copies;
     private final Function<List<PeerId>, List<PeerJobs>> jobs;
 
     /** {@code jobs} asks peers for their jobs. */
-    public OverviewEndpoint(LocalPeer local, MemberList members, Function<List<PeerId>, List<PeerJobs>> jobs) {
+    public OverviewEndpoint(
+            LocalPeer local, MemberList members, ShortPins copies, Function<List<PeerId>, List<PeerJobs>> jobs) {
         this.local = local;
         this.members = members;
+        this.copies = copies;
         this.jobs = jobs;
     }
 
@@ -173,7 +175,7 @@ public final class OverviewEndpoint implements EndpointProvider {
 
     private OverviewPins countPins() {
         PinState state = local.part(PinState.class).get();
-        PinStatuses statuses = local.part(PinStatuses.class).get();
+
         AtomicLong underReplicated = new AtomicLong();
         AtomicLong belowMinimum = new AtomicLong();
         AtomicBoolean abandoned = new AtomicBoolean();
@@ -181,12 +183,13 @@ public final class OverviewEndpoint implements EndpointProvider {
         try {
             Waits.await(
                     local.workers().call("too many concurrent calls", () -> {
-                        try (Cursor<PinCopies> all = PinCopies.count(state.list(null), statuses, local.parts())) {
-                            for (PinCopies pin = all.next(); pin != null && !abandoned.get(); pin = all.next()) {
-                                underReplicated.addAndGet(pin.isUnderReplicated() ? 1 : 0);
-                                belowMinimum.addAndGet(pin.isBelowMinimum() ? 1 : 0);
+                        copies.count((each, pins) -> {
+                            if (abandoned.get()) {
+                                throw new ClusterException(ErrorCode.TIMEOUT, "the count of copies was abandoned");
                             }
-                        }
+                            underReplicated.addAndGet(each.isUnderReplicated() ? pins : 0);
+                            belowMinimum.addAndGet(each.isBelowMinimum() ? pins : 0);
+                        });
                         return true;
                     }),
                     COUNT_LIMIT,

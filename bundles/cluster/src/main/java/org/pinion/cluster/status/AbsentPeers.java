@@ -68,8 +68,10 @@ final class AbsentPeers {
                 directory.wasRemoved(peer) ? PeerPinStatus.OFFLINE + "its removal" : directory.describeOffline(peer));
     }
 
-    /** Adds the absent holders of the pins to the statuses of the other peers. Takes ownership of both cursors, which are sorted by CID. */
-    Cursor<GlobalPinInfo> addTo(Cursor<GlobalPinInfo> statuses, Cursor<Pin> pins) {
+    /** Adds the absent holders of the pins to the statuses of the other peers. Takes ownership of the cursor, which is sorted by CID. */
+    Cursor<GlobalPinInfo> addTo(Cursor<GlobalPinInfo> statuses, PinsByHolder byHolder) {
+        Cursor<Pin> pins =
+                byHolder.list(group -> !asked.containsAll(group.isEverywhere() ? members : group.holders()), null);
         return new PinStatusJoin(pins, statuses)
                 .map(row -> {
                     Pin pin = row.pin();

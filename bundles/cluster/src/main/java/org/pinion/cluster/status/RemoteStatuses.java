@@ -60,7 +60,7 @@ public final class RemoteStatuses {
     }
 
     /** Sorts a stream of this peer by CID. Pinion sends its rows sorted; the reference sends them in no order. */
-    Cursor<PinInfo> sorted(Cursor<PinInfo> rows) {
+    public Cursor<PinInfo> sorted(Cursor<PinInfo> rows) {
         return runsPinion ? rows : StatusSorter.sorted(peer, rows, StatusSorter.MAX_IN_MEMORY);
     }
 

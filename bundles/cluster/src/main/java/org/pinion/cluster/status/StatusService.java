@@ -79,6 +79,7 @@ public final class StatusService implements PinStatuses {
     private final NonBlockingCalls calls;
     private final ShardedPins shards;
     private final PeerDirectory directory;
+    private final PinsByHolder byHolder;
     private final Workers workers;
 
     public StatusService(LocalPeer peer, ShardedPins shards) {
@@ -95,6 +96,7 @@ public final class StatusService implements PinStatuses {
         calls = new NonBlockingCalls(peer, config, state, consensus, tracker);
         this.shards = shards;
         directory = new PeerDirectory(peer);
+        byHolder = new PinsByHolder(peer);
         workers = peer.workers();
     }
 
@@ -150,7 +152,7 @@ public final class StatusService implements PinStatuses {
                 merged(asked, tracker -> tracker.statusAll(filter), remote -> remote.statusAll(filter));
         try {
             MemberList list = memberList.now();
-            // The pin set is read only while some peer is missing.
+            // Pins are read only while some peer is missing.
             if (list == null
                     || isFollower()
                     || !filter.matches(TrackerStatus.CLUSTER_ERROR)
@@ -159,7 +161,7 @@ public final class StatusService implements PinStatuses {
             }
             return new AbsentPeers(
                             directory, asked, members(), executors.clock().instant())
-                    .addTo(answers, state.get().list(null));
+                    .addTo(answers, byHolder);
         } catch (RuntimeException e) {
             answers.close();
             throw e;

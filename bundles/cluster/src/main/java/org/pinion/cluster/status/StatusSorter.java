@@ -17,8 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.SortedMerge;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -49,7 +48,9 @@ final class StatusSorter {
                 some.add(row);
             }
             parts.add(Cursor.of(inOrder(some)));
-            return parts.size() == 1 ? parts.get(0) : new Merged(parts);
+            SortedMerge<PinInfo> all = new SortedMerge<>(Comparator.comparing(PinInfo::cid));
+            parts.forEach(run -> all.add(() -> run));
+            return all;
         } catch (IOException e) {
             parts.forEach(Cursor::close);
             throw new ClusterException(
@@ -66,40 +67,5 @@ final class StatusSorter {
     private static List<PinInfo> inOrder(List<PinInfo> rows) {
         rows.sort(Comparator.comparing(PinInfo::cid));
         return rows;
-    }
-
-    /** Merges sorted runs. */
-    private static final class Merged implements Cursor<PinInfo> {
-        private final List<Cursor<PinInfo>> sources;
-        private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(head -> head.row.cid()));
-
-        private record Head(PinInfo row, Cursor<PinInfo> source) {}
-
-        Merged(List<Cursor<PinInfo>> sources) {
-            this.sources = sources;
-            sources.forEach(this::advance);
-        }
-
-        private void advance(Cursor<PinInfo> source) {
-            PinInfo row = source.next();
-            if (row != null) {
-                heads.add(new Head(row, source));
-            }
-        }
-
-        @Override
-        public @Nullable PinInfo next() {
-            Head first = heads.poll();
-            if (first == null) {
-                return null;
-            }
-            advance(first.source);
-            return first.row;
-        }
-
-        @Override
-        public void close() {
-            sources.forEach(Cursor::close);
-        }
     }
 }

@@ -21,14 +21,15 @@ import static org.pinion.spi.TrackerStatus.PINNED;
 import static org.pinion.spi.TrackerStatus.PINNING;
 import static org.pinion.spi.TrackerStatus.PIN_ERROR;
 import static org.pinion.spi.TrackerStatus.PIN_QUEUED;
-import static org.pinion.spi.TrackerStatus.REMOTE;
 import static org.pinion.spi.TrackerStatus.UNEXPECTEDLY_UNPINNED;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,13 +38,20 @@ import org.pinion.cluster.heartbeat.MemberProfile;
 import org.pinion.cluster.heartbeat.Pings;
 import org.pinion.cluster.host.FakeHost;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.observations.Figure;
+import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.rpc.RpcException;
+import org.pinion.spi.state.PinGroups;
 
 class ReplicaCountJobTest {
     private static final PeerId PINION = peer(2);
@@ -56,8 +64,27 @@ class ReplicaCountJobTest {
     private final Map<PeerId, List<PinInfo>> rows =
             Map.of(SELF, fakes.tracker.rows, PINION, new ArrayList<>(), REFERENCE, new ArrayList<>());
 
+    /** The peers that answer with a digest, and then list only their unfinished pins. */
+    private final Map<PeerId, Map<String, Object>> digests = new HashMap<>();
+
     @BeforeEach
     void start() {
+        fakes.services.put(Datastore.class, new TrackerFakes.Store());
+        fakes.services.put(PeerQueries.class, new PeerQueries() {
+            @Override
+            public Cursor<Map<String, Object>> stream(PeerId peer, String name, Map<String, ?> request, Duration idle) {
+                return Cursor.empty();
+            }
+
+            @Override
+            public CompletableFuture<Map<String, Object>> call(
+                    PeerId peer, String name, Map<String, ?> request, Duration timeout) {
+                return digests.containsKey(peer)
+                        ? CompletableFuture.completedFuture(digests.get(peer))
+                        : CompletableFuture.failedFuture(
+                                new ClusterException(ErrorCode.NOT_SUPPORTED, "an earlier release"));
+            }
+        });
         FakeHost host = new FakeHost();
         host.identify(PINION);
         fakes.host(host);
@@ -87,7 +114,8 @@ class ReplicaCountJobTest {
         });
         assertThat(fakes.problems.forPings()).as("each sees it by itself").isEmpty();
 
-        IntStream.rangeClosed(2, 5).forEach(i -> report(REFERENCE, i, PINNED, 0));
+        rows.get(REFERENCE).clear();
+        IntStream.rangeClosed(1, 5).forEach(i -> report(REFERENCE, i, PINNED, 0));
         assertThat(settled()).containsExactly(0.0, 0.0);
         assertThat(watch.history().problems()).isEmpty();
     }
@@ -108,7 +136,7 @@ class ReplicaCountJobTest {
         pin(1, 2, 2, SELF, PINION);
         report(PINION, 1, PINNED, 0);
         report(PINION, 1, PINNED, 0);
-        report(SELF, 1, REMOTE, 0);
+        report(SELF, 1, PIN_ERROR, 1);
         assertThat(settled()).containsExactly(1.0, 0.0);
     }
 
@@ -132,7 +160,6 @@ class ReplicaCountJobTest {
                 cid(1), (cid, pin) -> pin.withTimestamp(fakes.executors.clock().instant()));
         fakes.executors.advance(Duration.ofSeconds(115));
         assertThat(copies.problems()).isEmpty();
-        assertThat(fakes.rpc.calls).isEmpty();
         assertThat(settled()).containsExactly(1.0, 0.0);
     }
 
@@ -153,6 +180,7 @@ class ReplicaCountJobTest {
         report(SELF, 1, PINNED, 0);
         report(PINION, 1, PINNING, 1);
         assertThat(settled()).containsExactly(0.0, 0.0);
+        rows.get(PINION).clear();
         report(PINION, 1, PINNED, 0);
         pin(1, 1, 1, SELF, PINION);
         assertThat(settled()).containsExactly(0.0, 1.0);
@@ -167,6 +195,8 @@ class ReplicaCountJobTest {
 
         pin(2, -1, -1);
         pin(3, -1, -1);
+        report(SELF, 2, PIN_ERROR, 1);
+        report(SELF, 3, PIN_ERROR, 1);
         report(REFERENCE, 2, PINNED, 0);
         assertThat(settled()).containsExactly(1.0, 0.0);
     }
@@ -175,12 +205,14 @@ class ReplicaCountJobTest {
     void allocationsOfPeersThatMayNotBeAskedCountAsCopies() {
         pin(1, 1, 1, PINION);
         pin(2, 2, 2, PINION, SELF);
+        report(SELF, 2, PIN_ERROR, 1);
         failWith(PINION, RpcException.Kind.AUTHORIZATION);
         assertThat(settled()).containsExactly(1.0, 0.0);
 
         fakes.settings(Fakes.settings(true, true));
         fakes.rpc.calls.clear();
         pin(3, -1, -1);
+        report(SELF, 3, PIN_ERROR, 1);
         assertThat(settled()).containsExactly(1.0, 0.0);
         assertThat(fakes.rpc.calls).isEmpty();
     }
@@ -188,6 +220,7 @@ class ReplicaCountJobTest {
     @Test
     void anUntrustedPeerThatRefusesHidesNoLostPinThatGoesEverywhere() {
         pin(1, -1, -1);
+        report(SELF, 1, PIN_ERROR, 1);
         fakes.consensus.distrust(PINION);
         failWith(PINION, RpcException.Kind.AUTHORIZATION);
         assertThat(settled()).containsExactly(1.0, 0.0);
@@ -205,31 +238,42 @@ class ReplicaCountJobTest {
     void aSteadyFlowOfHealthyPinsIsNotCountedInEveryRound() {
         settled();
         for (int i = 0; i < 120; i++) {
-            pin(i, 1, 1, SELF);
-            report(SELF, i, PINNED, 0);
+            pin(i, 1, 1, REFERENCE);
+            report(REFERENCE, i, PINNED, 0);
             fakes.executors.advance(ProblemJob.ROUND);
         }
         assertThat(fakes.state.listings).isBetween(4, 5);
     }
 
     @Test
-    void aPinSetThatIsCountedInSlicesGivesTheSameNumber() {
-        for (int i = 5000; i > 0; i--) {
-            pin(i, 1, 1, REFERENCE);
-            report(REFERENCE, i, i % 4 == 0 ? PIN_ERROR : PINNED, 0);
-        }
-        ReplicaCensus.Members members = new ReplicaCensus.Members(rows.keySet(), Set.of(), peer -> true);
-        ReplicaCensus.Result found = new ReplicaCensus(
-                        fakes.state.pins.values()::forEach,
-                        new ReplicaReports(fakes.peer),
-                        members,
-                        pin -> false,
-                        Set.of(cid(4)),
-                        7)
-                .count(5000, 700);
-        assertThat(found.tooFew()).isEqualTo(1250);
-        assertThat(found.lacking()).hasSize(1001);
-        assertThat(fakes.rpc.calls).hasSize(8);
+    void aMatchingDigestAndADeadPeerNeedNoPassOverThePinSet() {
+        IntStream.range(0, 100).forEach(i -> pin(i, 2, 2, SELF, i < 60 ? PINION : DEAD));
+        knows(60, 0);
+        report(PINION, 5, PIN_ERROR, 1);
+        report(SELF, 70, PIN_ERROR, 1);
+
+        assertThat(settled()).containsExactly(41.0, 0.0);
+        assertThat(fakes.state.listings).isZero();
+    }
+
+    @Test
+    void changesInTransitExplainADifferenceOnlyWhileTheyLast() {
+        IntStream.range(0, 2_010).forEach(i -> pin(i, 1, 1, PINION));
+        knows(2_000, 10);
+        assertThat(settled()).containsExactly(0.0, 0.0);
+        assertThat(fakes.state.listings).isZero();
+
+        knows(2_000, 0);
+        IntStream.range(0, 2_000).forEach(i -> report(PINION, i, PINNED, 0));
+        rows.get(PINION).sort(Comparator.comparing(PinInfo::cid));
+        pin(0, 1, 1, PINION);
+        assertThat(settled()).containsExactly(10.0, 0.0);
+    }
+
+    private void knows(int pins, long recentChanges) {
+        long digest =
+                IntStream.range(0, pins).mapToLong(i -> PinGroups.hash(cid(i))).sum();
+        digests.put(PINION, Map.of("pins", (long) pins, "digest", digest, "changes", recentChanges, "partial", false));
     }
 
     /** Too few and too many, after enough time for several counts. */

@@ -15,13 +15,12 @@ package org.pinion.toolkit.internal;
 
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.StatusFilter;
@@ -31,55 +30,56 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.state.PinGroups;
 
 /**
  * How many copies a pin has on the peers that answer.
  *
  * @param complete the holders that report it as pinned
  * @param wanted its allocations within its replication factors, or the number of members if it is allocated everywhere
+ * @param minimum its {@code replication_factor_min}, at least 1
  */
-public record PinCopies(Pin pin, int complete, int wanted) {
+public record PinCopies(int complete, int wanted, int minimum) {
     /**
-     * Counts the copies of pins in one pass over the statuses of all peers. Meta pins have no content and are left out. The cursor blocks.
+     * The members that should have the pins which are allocated everywhere.
      *
-     * @param pins sorted by CID; closed with the result, or if this fails
      * @throws ClusterException on a follower, which cannot ask the other peers
      */
-    public static Cursor<PinCopies> count(Cursor<Pin> pins, PinStatuses statuses, Parts parts) {
+    public static Set<PeerId> members(Parts parts) {
+        if (parts.of(ClusterConfig.class).get().settings().followerMode()) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN, "a follower cannot count the copies of other peers; ask a trusted peer");
+        }
+        PeerNames names = parts.of(PeerNames.class).get();
+        Set<PeerId> members = new HashSet<>(names.offline());
+        names.live().stream().filter(PeerNames.Member::writes).forEach(member -> members.add(member.peer()));
+        return members;
+    }
+
+    /** Those of a user's pins, which are sorted by CID, that are short of copies by the statuses that this user sees. Blocks. */
+    public static Cursor<Pin> underReplicated(Cursor<Pin> pins, PinStatuses statuses, Parts parts) {
         try {
-            if (parts.of(ClusterConfig.class).get().settings().followerMode()) {
-                throw new ClusterException(
-                        ErrorCode.FORBIDDEN, "a follower cannot count the copies of other peers; ask a trusted peer");
-            }
-            PeerNames names = parts.of(PeerNames.class).get();
-            Set<PeerId> members = new HashSet<>(names.offline());
-            names.live().stream().filter(PeerNames.Member::writes).forEach(member -> members.add(member.peer()));
+            Set<PeerId> members = members(parts);
             return new PinStatusJoin(
                             pins.filter(pin -> pin.type() != PinType.META),
                             statuses.statusAll(new StatusFilter(TrackerStatus.PINNED.bit())))
-                    .filter(row -> row.pin() != null)
-                    .map(row -> of(Objects.requireNonNull(row.pin()), row.peers(), members));
+                    .filter(row -> row.pin() != null
+                            && of(PinGroups.Key.of(row.pin()), members, row::isPinnedAt)
+                                    .isUnderReplicated())
+                    .map(row -> Objects.requireNonNull(row.pin()));
         } catch (RuntimeException e) {
             pins.close();
             throw e;
         }
     }
 
-    private static PinCopies of(Pin pin, Map<PeerId, PeerPinStatus> statuses, Set<PeerId> members) {
-        Collection<PeerId> holders = pin.isEverywhere() ? members : pin.allocations();
-        int complete = (int) holders.stream()
-                .map(statuses::get)
-                .filter(status -> status != null && status.status() == TrackerStatus.PINNED)
-                .count();
+    /** Counts the copies of a pin of that group. */
+    public static PinCopies of(PinGroups.Key group, Set<PeerId> members, Predicate<PeerId> hasPinned) {
+        Collection<PeerId> holders = group.isEverywhere() ? members : group.holders();
         // During a move a pin has more allocations than it wants copies.
-        int allocated = pin.isEverywhere()
-                ? holders.size()
-                : Math.min(holders.size(), pin.options().replicationMax());
-        return new PinCopies(pin, complete, Math.max(minimum(pin), allocated));
-    }
-
-    private static int minimum(Pin pin) {
-        return Math.max(1, pin.options().replicationMin());
+        int allocated = group.isEverywhere() ? holders.size() : Math.min(holders.size(), group.replicationMax());
+        int minimum = Math.max(1, group.replicationMin());
+        return new PinCopies((int) holders.stream().filter(hasPinned).count(), Math.max(minimum, allocated), minimum);
     }
 
     /** Whether a copy is missing. */
@@ -89,6 +89,6 @@ public record PinCopies(Pin pin, int complete, int wanted) {
 
     /** Whether it has fewer copies than {@code replication_factor_min}, or none. */
     public boolean isBelowMinimum() {
-        return complete < minimum(pin);
+        return complete < minimum;
     }
 }

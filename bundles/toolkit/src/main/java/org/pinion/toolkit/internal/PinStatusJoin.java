@@ -19,6 +19,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
+import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.flow.Cursor;
 
 /** The full outer join of pins and their statuses, both sorted by CID. It holds one row of each. For one thread; blocks as they do. */
@@ -36,6 +37,11 @@ public final class PinStatusJoin implements Cursor<PinStatusJoin.Row> {
      * @param status null if no peer has reported it
      */
     public record Row(@Nullable Pin pin, @Nullable GlobalPinInfo status) {
+        boolean isPinnedAt(PeerId peer) {
+            PeerPinStatus found = peers().get(peer);
+            return found != null && found.status() == TrackerStatus.PINNED;
+        }
+
         /** The statuses by peer. */
         public Map<PeerId, PeerPinStatus> peers() {
             return status == null ? Map.of() : status.peers();

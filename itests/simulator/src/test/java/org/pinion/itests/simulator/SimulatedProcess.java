@@ -44,6 +44,8 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.common.ProblemSources;
 import org.pinion.cluster.common.Registrations;
+import org.pinion.cluster.copies.PinsetDigests;
+import org.pinion.cluster.copies.ShortPins;
 import org.pinion.cluster.guards.GuardsComponent;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.jobs.JobsModule;
@@ -222,7 +224,11 @@ public final class SimulatedProcess {
         jobs.register(registered);
         new MembershipModule(local, heartbeat, writer, pinning::recoverSoon, peer::kill)
                 .register(registered, () -> true);
-        registered.add(EndpointProvider.class, new OverviewEndpoint(local, heartbeat.members(), jobs::of));
+        PinsetDigests digests = new PinsetDigests(local);
+        digests.register();
+        registered.add(
+                EndpointProvider.class,
+                new OverviewEndpoint(local, heartbeat.members(), new ShortPins(local, digests), jobs::of));
         new BackupModule(local, pinning).register(registered);
         parts.listen(heartbeat::partsChanged);
         local.informers().listen(heartbeat::partsChanged);

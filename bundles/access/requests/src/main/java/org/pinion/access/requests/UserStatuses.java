@@ -38,6 +38,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.internal.StatusCandidates;
 
 /** The statuses of one user's pins, with the user's own names. Every other CID is reported as if nobody had pinned it. Blocks. */
 final class UserStatuses implements PinStatuses {
@@ -111,7 +112,7 @@ final class UserStatuses implements PinStatuses {
     public Cursor<GlobalPinInfo> statusAll(StatusFilter filter) {
         return caller.seesAllPins()
                 ? all().statusAll(filter)
-                : each(request -> global(request.cid(), request, all()::status))
+                : each(filter, false, request -> global(request.cid(), request, all()::status))
                         .map(info -> only(info, filter))
                         .filter(info -> !info.peers().isEmpty());
     }
@@ -120,7 +121,7 @@ final class UserStatuses implements PinStatuses {
     public Cursor<PinInfo> statusAllLocal(StatusFilter filter) {
         return caller.seesAllPins()
                 ? all().statusAllLocal(filter)
-                : each(request -> local(request.cid(), request, all()::statusLocal))
+                : each(filter, true, request -> local(request.cid(), request, all()::statusLocal))
                         .filter(info -> filter.matches(info.status().status()));
     }
 
@@ -128,7 +129,7 @@ final class UserStatuses implements PinStatuses {
     public Cursor<GlobalPinInfo> recoverAll() {
         return managesAll()
                 ? all().recoverAll()
-                : each(request -> global(request.cid(), request, all()::status))
+                : each(StatusFilter.ALL, false, request -> global(request.cid(), request, all()::status))
                         .filter(info -> info.peers().values().stream().anyMatch(UserStatuses::hasFailed))
                         .map(info -> await(recover(info.cid())));
     }
@@ -137,7 +138,7 @@ final class UserStatuses implements PinStatuses {
     public Cursor<PinInfo> recoverAllLocal() {
         return managesAll()
                 ? all().recoverAllLocal()
-                : each(request -> local(request.cid(), request, all()::statusLocal))
+                : each(StatusFilter.ALL, true, request -> local(request.cid(), request, all()::statusLocal))
                         .filter(info -> hasFailed(info.status()))
                         .map(info -> await(recoverLocal(info.cid())));
     }
@@ -212,8 +213,12 @@ final class UserStatuses implements PinStatuses {
                 peer.priorityPin());
     }
 
-    private <T> Cursor<T> each(Function<Request, CompletionStage<T>> ask) {
-        Cursor<Request> requests = own.requests(null);
+    private <T> Cursor<T> each(StatusFilter filter, boolean local, Function<Request, CompletionStage<T>> ask) {
+        StatusCandidates candidates = new StatusCandidates(all(), filter, local);
+        // A request that the quota has refused or not yet admitted has a status of its own.
+        Cursor<Request> requests = own.requests(null)
+                .filter(request ->
+                        !request.holdsPin() || request.size() == Request.UNCHECKED || candidates.test(request.cid()));
         return new Cursor<>() {
             private final Deque<CompletionStage<T>> asked = new ArrayDeque<>();
             private boolean more = true;

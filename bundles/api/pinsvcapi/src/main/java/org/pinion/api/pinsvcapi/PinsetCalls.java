@@ -15,6 +15,7 @@ package org.pinion.api.pinsvcapi;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,9 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
+import org.pinion.spi.StatusFilter;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
@@ -43,6 +47,9 @@ import org.pinion.spi.state.PinIndexes;
  * and pinning it again changes its pin. Any thread that may block.
  */
 final class PinsetCalls {
+    private static final int MAX_CANDIDATES = 100;
+    private static final StatusFilter UNFINISHED = StatusFilter.parse("error,pin_queued,pinning,unexpectedly_unpinned");
+
     private final Executors executors;
     private final Listing listing;
     private final CallerPart<Pinset> pinset;
@@ -62,7 +69,8 @@ final class PinsetCalls {
     /** For operators only, because all callers share the cached pages. */
     CompletionStage<Void> list(Exchange exchange) {
         ListQuery query = ListQuery.of(exchange.request());
-        if (query.cids().isEmpty()) {
+        Collection<Cid> few = query.cids().isEmpty() ? fewCandidates(query, exchange.caller()) : query.cids();
+        if (few == null) {
             Window.Page page = listing.page(
                     query,
                     pinset.get(exchange.caller()),
@@ -71,7 +79,7 @@ final class PinsetCalls {
             return PinStatusJson.send(exchange, page.count(), page.results());
         }
         List<CompletableFuture<GlobalPinInfo>> asked = new ArrayList<>();
-        for (Cid cid : query.cids()) {
+        for (Cid cid : few) {
             asked.add(statuses.call(exchange.caller(), all -> all.status(cid)).toCompletableFuture());
         }
         return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
@@ -82,6 +90,28 @@ final class PinsetCalls {
                     return PinStatusJson.send(
                             exchange, found.size(), found.subList(0, Math.min(found.size(), query.limit())));
                 }));
+    }
+
+    /** The pins that can meet a query according to an index; null if there is no such index, or they are too many to ask for singly. */
+    private @Nullable List<Cid> fewCandidates(ListQuery query, Caller caller) {
+        String name = query.name();
+        Cursor<Cid> candidates;
+        if (name != null && !name.isEmpty() && query.match() == ListQuery.Match.EXACT) {
+            candidates = indexes.get(caller).named(name).map(Pin::cid);
+        } else if (!query.states().contains(PinState.PINNED)) {
+            candidates = statuses.get(caller).statusAll(UNFINISHED).map(GlobalPinInfo::cid);
+        } else {
+            return null;
+        }
+        List<Cid> found = candidates.take(MAX_CANDIDATES + 1);
+        Pinset pins = pinset.get(caller);
+        return found.size() > MAX_CANDIDATES
+                ? null
+                : found.stream()
+                        .filter(cid -> pins.get(cid)
+                                .filter(pin -> pin.type() == PinType.DATA || pin.type() == PinType.META)
+                                .isPresent())
+                        .toList();
     }
 
     private static void offer(ListQuery query, PinIndexes rows, GlobalPinInfo pin, List<Status> into) {

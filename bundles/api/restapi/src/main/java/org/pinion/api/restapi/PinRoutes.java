@@ -52,6 +52,7 @@ import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinOrder;
 import org.pinion.toolkit.internal.PinCopies;
+import org.pinion.toolkit.internal.UnderReplicatedPins;
 
 /** Pin set: pinning, unpinning, allocations. */
 final class PinRoutes implements AutoCloseable {
@@ -185,10 +186,15 @@ final class PinRoutes implements AutoCloseable {
             throw PinParameters.bad("parameter sort invalid: this list is ordered by CID");
         }
         SizeLookup lookup = SizeLookup.of(exchange, sizes, requests);
-        PinStatuses visible = statuses.get(exchange.caller());
-        Cursor<Pin> pins = PinCopies.count(select(exchange.caller(), listing), visible, parts)
-                .filter(PinCopies::isUnderReplicated)
-                .map(PinCopies::pin);
+        Caller caller = exchange.caller();
+        Cursor<Pin> pins;
+        if (caller.seesAllPins()) {
+            UnderReplicatedPins all = parts.of(UnderReplicatedPins.class).get();
+            pins = listing.selects() ? all.among(() -> select(caller, listing)) : all.list(listing.after());
+        } else {
+            PinStatuses visible = statuses.get(caller);
+            pins = PinCopies.underReplicated(select(caller, listing), visible, parts);
+        }
         return Replies.lines(executors, exchange, listing.limited(pins), SizeLookup.pins(lookup));
     }
 

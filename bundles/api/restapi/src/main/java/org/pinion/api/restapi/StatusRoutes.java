@@ -52,6 +52,7 @@ import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinReconciler;
+import org.pinion.toolkit.internal.StatusCandidates;
 
 /** Status of pins, and recovery. */
 final class StatusRoutes {
@@ -166,9 +167,15 @@ final class StatusRoutes {
         // a page of all pins is short: its pins are asked for one by one, instead of reading over all statuses before
         // it
         Cursor<GlobalPinInfo> infos = listing.selects() || (listing.isPaged() && filter.bits() == 0)
-                ? new Statuses(pins.select(exchange.caller(), listing), ask(exchange.caller(), local), filter)
+                ? selected(exchange.caller(), local, filter, listing)
                 : all(exchange.caller(), local, filter, listing.after());
         return Replies.lines(executors, exchange, listing.limited(infos), SizeLookup.statuses(lookup));
+    }
+
+    private Cursor<GlobalPinInfo> selected(Caller caller, boolean local, StatusFilter filter, Listing listing) {
+        StatusCandidates candidates = new StatusCandidates(statuses.get(caller), filter, local);
+        return new Statuses(
+                pins.select(caller, listing).filter(pin -> candidates.test(pin.cid())), ask(caller, local), filter);
     }
 
     private Cursor<GlobalPinInfo> all(Caller caller, boolean local, StatusFilter filter, @Nullable Cid after) {

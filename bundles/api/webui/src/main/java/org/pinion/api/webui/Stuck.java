@@ -33,8 +33,8 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /**
- * Pins that failed on some peer, or are tried there again. To find them all peers look through their pins, which takes
- * seconds when there are a million. So it is done only when somebody asks, once for everybody who does, and again no sooner
+ * Pins that failed on some peer, or are tried there again. To find them all peers list their unfinished pins, which takes
+ * seconds behind a long queue. So it is done only when somebody asks, once for everybody who does, and again no sooner
  * than after fifty times as long as it took, or a minute while there are any.
  */
 final class Stuck {

@@ -133,7 +133,7 @@ export function overview({root, signal}) {
     links.textContent = summary;
   }, trouble);
 
-  // This scans the pins of all peers, so nothing else waits for it.
+  // This asks all peers, so nothing else waits for it.
   every(signal, 15, async () => {
     seen.failed = await get('ui/api/stuck', null, signal);
     seen.peers.length && showHealth();
