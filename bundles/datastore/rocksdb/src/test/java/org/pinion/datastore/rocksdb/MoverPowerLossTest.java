@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,15 @@ class MoverPowerLossTest {
     @ParameterizedTest
     @ValueSource(ints = {5, 45, 120})
     void everyAcknowledgedBlockSurvives(int writes, @TempDir Path folder) throws Exception {
+        assertSurvives(Writer.class, writes, folder);
+    }
+
+    @Test
+    void movedBlocksSurviveWhenNobodyElseSyncs(@TempDir Path folder) throws Exception {
+        assertSurvives(LoneMover.class, 1, folder);
+    }
+
+    private static void assertSurvives(Class<?> program, int writes, Path folder) throws Exception {
         Path root = folder.resolve("data");
         Optional<PowerLoss> power = PowerLoss.watch(root, folder.resolve("records"));
         assumeTrue(power.isPresent());
@@ -55,7 +65,7 @@ class MoverPowerLossTest {
                         "-Djava.io.tmpdir=" + folder,
                         "-cp",
                         System.getProperty("java.class.path"),
-                        Writer.class.getName(),
+                        program.getName(),
                         root.toString())
                 .redirectError(folder.resolve("errors").toFile());
         command.environment().putAll(power.get().environment());
@@ -83,6 +93,21 @@ class MoverPowerLossTest {
                 test.settle();
             }
             assertThat(test.store.unconvertedBytes()).isZero();
+        }
+    }
+
+    /** Converts packs, compacts their segment, and ends without closing the store. */
+    static final class LoneMover {
+        private LoneMover() {}
+
+        public static void main(String[] arguments) throws IOException {
+            TestStore test = new TestStore(Path.of(arguments[0]));
+            test.writePacks(2 * PACKED / 10, true);
+            test.open().settle();
+            test.remove(IntStream.range(PACKED, 2 * PACKED));
+            test.store.maintenance().compact();
+            System.out.println(0);
+            Runtime.getRuntime().halt(0);
         }
     }
 
