@@ -36,8 +36,11 @@ build_commit() (
     mkdir -p "${2%/*}" && git archive "$1" | tar -x -C "$sources" && cd "$sources" && link_repository "$sources/repository" || return
     profile=main-only
     grep -qF "<id>$profile</id>" pom.xml || profile=fast
-    mvn -B -T2 -P"$profile" -DskipTests -Dmaven.test.skip=true -Dmaven.repo.local="$sources/repository" -Dassembly.skipAssembly \
-        install -pl karaf-assembly -am &&
+    install=(mvn -B -T2 -P"$profile" -DskipTests -Dmaven.test.skip=true -Dmaven.repo.local="$sources/repository" -Dassembly.skipAssembly install)
+    # In early commits the distribution does not declare the bundles and programs as dependencies.
+    grep -qF org.pinion.spi features/pom.xml ||
+        "${install[@]}" -am -pl "$(sed -n 's,.*<module>\(bundles/.*\)</module>.*,\1,p' pom.xml | tr '\n' ,)karaf-assembly/programs" || return
+    "${install[@]}" -am -pl karaf-assembly &&
         mv karaf-assembly/target/pinion "$2" &&
         PINION_WAIT_FOR_ARCHIVE=1 "$2/bin/ipfs-cluster-service" version
 )
