@@ -38,6 +38,7 @@ class CrdtSettingsTest {
         properties.put("rebroadcast.interval", "10s");
         properties.put("peerset.metric", "tag:x");
         properties.put("datastore.namespace", "/d");
+        properties.put("compaction.interval", "2h");
 
         assertThat(CrdtSettings.of(properties))
                 .isEqualTo(new CrdtSettings(
@@ -50,7 +51,7 @@ class CrdtSettingsTest {
                         Duration.ZERO,
                         Duration.ofSeconds(10),
                         "tag:x",
-                        Duration.ZERO));
+                        Duration.ofHours(2)));
         assertThat(CrdtSettings.of(properties).isBatching()).isTrue();
     }
 
