@@ -14,6 +14,8 @@
 package org.pinion.consensus.crdt;
 
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.CancellationException;
@@ -23,11 +25,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.compaction.CompactionTask;
+import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Space;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -57,6 +64,8 @@ final class CompactionJob implements AutoCloseable {
     private final Part<PeerNames> names;
     private final HistoryReaders readers;
     private final Job job;
+    private final LastingProblem pruned;
+    private volatile List<Problem> problems = List.of();
     private volatile @Nullable CompactionTask running;
 
     // Only the step uses these.
@@ -84,11 +93,13 @@ final class CompactionJob implements AutoCloseable {
         this.interval = interval;
         this.others = others;
         names = parts.of(PeerNames.class);
+        pruned = new LastingProblem("crdt-history-pruned", Duration.ZERO, executors);
         readers = new HistoryReaders(parts);
         dueNanos = executors.nanoTime() + retryNanos();
         job = Job.define("crdt.compaction", JobScope.EVERY_PEER, parts, executors)
                 .needs(names, parts.of(ClusterRecords.class), parts.of(Datastore.class))
                 .build(this::step);
+        parts.provide(ProblemSource.class, () -> problems);
         parts.provide(MetricListener.class, metric -> {
             if (metric.name().equals("ping")
                     && !metric.value().isEmpty()
@@ -143,6 +154,13 @@ final class CompactionJob implements AutoCloseable {
     /** Why nothing may be compacted now; otherwise empty. */
     private String obstacle() {
         SortedSet<PeerId> needing = readers.update();
+        problems = pruned.look(needing.stream()
+                .filter(reader -> names.get().isAlive(reader) && isPruned())
+                .findFirst()
+                .map(reader -> "peer " + reader
+                        + " runs IPFS Cluster and cannot read the compacted history, so it may lack pins;"
+                        + " run Pinion on it, or rebuild the cluster from an export with compaction_interval 0s")
+                .orElse(null));
         if (!needing.isEmpty()) {
             return "waits: " + needing.first() + " runs IPFS Cluster and needs the whole history";
         }
@@ -152,6 +170,11 @@ final class CompactionJob implements AutoCloseable {
                 .findFirst()
                 .map(other -> "waits: " + members.name(other) + " is offline")
                 .orElse("");
+    }
+
+    private boolean isPruned() {
+        return Arrays.equals(
+                parts.of(Datastore.class).get().get(Space.META, CrdtRows.VERSION), CrdtRows.COMPACTED_VERSION);
     }
 
     private void beginRound() {

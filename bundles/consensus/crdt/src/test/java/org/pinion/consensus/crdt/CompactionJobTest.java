@@ -33,6 +33,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.spi.Metric;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.records.ClusterRecords;
@@ -79,6 +81,12 @@ class CompactionJobTest {
         TestPeer fresh = start();
         TestPeer.await("the pins at a new peer", () -> fresh.names().equals(one.names()));
         assertThat(nodes(one)).isEqualTo(compacted);
+
+        ping(one, TestPeer.newId(), "{}");
+        awaitProgress(one, "runs IPFS Cluster");
+        assertThat(one.services.part(ProblemSource.class).get().problems())
+                .extracting(Problem::code)
+                .containsExactly("crdt-history-pruned");
     }
 
     @Test
@@ -113,6 +121,7 @@ class CompactionJobTest {
                 new Class<?>[] {PeerNames.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "offline" -> offline;
+                    case "isAlive" -> !offline.contains((PeerId) arguments[0]);
                     case "name" -> "a member";
                     default -> false;
                 }));

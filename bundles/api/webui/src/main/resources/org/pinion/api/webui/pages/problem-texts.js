@@ -110,6 +110,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'settings-differ': {title: 'Settings differ on PEER', link: POLICY},
   'not-joined': {title: 'PEER has not joined the cluster'},
   'trust-missing': {title: 'A writer is not trusted by PEER'},
+  'crdt-history-pruned': {title: 'A peer of IPFS Cluster may lack pins', link: PEERS},
   'crdt-behind': {title: 'The pin set is out of date on PEER', link: PEERS},
   'raft-behind': {title: 'The pin set is out of date on PEER', link: PEERS},
   'oidc-admits-everybody': {title: 'PEER admits everybody with an account at a public issuer'},
