@@ -94,7 +94,7 @@ final class GroupWriter {
             }
         } catch (CorruptDataException damaged) {
             // A derived row must not stop the consensus. The batch replaces it.
-            IndexRows.intact(GroupRows.members(store, group, null)).forEach(cid -> totals.add(cid, 1));
+            CorruptDataException.skipIn(GroupRows.members(store, group, null)).forEach(cid -> totals.add(cid, 1));
         }
         return totals;
     }

@@ -21,14 +21,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.datastore.CorruptDataException;
-import org.pinion.spi.flow.Cursor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keys of the secondary indexes; their values are empty.
@@ -44,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * At most 256 bytes of a name, key or value are there, and 00 in it is written as 00 ff.
  */
 final class IndexRows {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.state");
+
     private static final int MAX_TEXT_BYTES = 256;
     private static final int TIME_PREFIX_BYTES = 1 + Long.BYTES;
 
@@ -194,26 +189,5 @@ final class IndexRows {
         byte[] key = Arrays.copyOf(prefix, prefix.length + cid.length);
         System.arraycopy(cid, 0, key, prefix.length, cid.length);
         return key;
-    }
-
-    /** A scan without its corrupt rows. */
-    static <T> Cursor<T> intact(Cursor<T> rows) {
-        return new Cursor<>() {
-            @Override
-            public @Nullable T next() {
-                while (true) {
-                    try {
-                        return rows.next();
-                    } catch (CorruptDataException e) {
-                        LOG.warn("corrupt rows are left out of an index: {}", e.getMessage());
-                    }
-                }
-            }
-
-            @Override
-            public void close() {
-                rows.close();
-            }
-        };
     }
 }

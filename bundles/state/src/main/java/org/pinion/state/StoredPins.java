@@ -29,6 +29,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PinSizes;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -186,7 +187,8 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
             if (build.lastPassed() == null) {
                 groups.cleared();
             }
-            List<Pin> pins = IndexRows.intact(list(build.lastPassed())).take(PINS_PER_BATCH);
+            List<Pin> pins =
+                    CorruptDataException.skipIn(list(build.lastPassed())).take(PINS_PER_BATCH);
             pins.forEach(pin -> groups.change(batch, pin.cid(), null, pin));
             build.write(
                     store,

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
@@ -90,7 +91,14 @@ final class ShardIndex {
     Cid update() {
         PinChanges.Position end = changes.get().end();
         PinChanges.Position at = position();
-        if (at == null || at.epoch() != end.epoch() || hasFewerDagsThan(end.sequence() - at.sequence())) {
+        if (at == null || at.epoch() != end.epoch()) {
+            // A salvage may have kept a block and lost the rows of its shards.
+            cidsUnder(key('d'))
+                    .forEach(dag ->
+                            write(rowsOf(dag, Objects.requireNonNull(store.get().get(Space.META, key('d', dag))))));
+            return compareAll(end);
+        }
+        if (hasFewerDagsThan(end.sequence() - at.sequence())) {
             return compareAll(end);
         }
         while (at.sequence() < end.sequence()) {
@@ -148,32 +156,28 @@ final class ShardIndex {
         } finally {
             ahead.forEach(read -> read.block.toCompletableFuture().cancel(true));
         }
-        write(new WriteBatch()
-                .put(
-                        Space.META,
-                        POSITION,
-                        ByteBuffer.allocate(2 * Long.BYTES)
-                                .putLong(reached.epoch())
-                                .putLong(reached.sequence())
-                                .array()));
+        write(new WriteBatch().put(Space.META, POSITION, reached.bytes()));
         return null;
     }
 
     private record DagRead(Cid dag, CompletionStage<byte[]> block) {}
 
     private boolean index(DagRead read) {
-        WriteBatch batch = new WriteBatch();
+        WriteBatch batch;
         try {
-            byte[] block = Waits.await(read.block, READ, "reading it");
-            batch.put(Space.META, key('d', read.dag), block);
-            DagLinks.of(read.dag, block)
-                    .forEach(shard -> batch.put(Space.META, key('s', shard, read.dag), new byte[0]));
+            batch = rowsOf(read.dag, Waits.await(read.block, READ, "reading it"));
         } catch (ClusterException | IllegalArgumentException e) {
             LOG.debug("cluster DAG {} cannot be read", read.dag, e);
             return false;
         }
         write(batch);
         return true;
+    }
+
+    private static WriteBatch rowsOf(Cid dag, byte[] block) {
+        WriteBatch batch = new WriteBatch().put(Space.META, key('d', dag), block);
+        DagLinks.of(dag, block).forEach(shard -> batch.put(Space.META, key('s', shard, dag), new byte[0]));
+        return batch;
     }
 
     private void dropIfUnpinned(Cid dag) {
@@ -187,10 +191,7 @@ final class ShardIndex {
 
     private PinChanges.@Nullable Position position() {
         byte[] row = store.get().get(Space.META, POSITION);
-        return row == null
-                ? null
-                : new PinChanges.Position(
-                        ByteBuffer.wrap(row).getLong(), ByteBuffer.wrap(row).getLong(Long.BYTES));
+        return row == null ? null : PinChanges.Position.read(ByteBuffer.wrap(row));
     }
 
     /** The rows serve an unpin, so they may use as much of a full disk as the unpin does. */

@@ -253,7 +253,7 @@ public final class ShardedPins {
                 shards.stream()
                         .map(Pin::cid)
                         .filter(shard -> index.dagsOf(shard)
-                                .filter(dag -> !dag.equals(own))
+                                .filter(dag -> !Objects.equals(dag, own))
                                 .take(1)
                                 .isEmpty())
                         .collect(Collectors.toSet()),

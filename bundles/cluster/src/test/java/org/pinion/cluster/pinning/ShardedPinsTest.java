@@ -48,12 +48,13 @@ class ShardedPinsTest {
     private final Fakes fakes = new Fakes();
     private final PinsetService pinset = fakes.pinset();
     private final Map<Cid, byte[]> blocks = new HashMap<>();
+    private final Rows store = new Rows();
     private int reading;
     private int mostReading;
 
     @BeforeEach
     void nodeAndStore() {
-        fakes.services.put(Datastore.class, new Rows());
+        fakes.services.put(Datastore.class, store);
         pinset.shards().peerReady();
         fakes.services.put(IpfsBlocks.class, new IpfsBlocks() {
             @Override
@@ -233,7 +234,7 @@ class ShardedPinsTest {
     }
 
     @Test
-    void theIndexOfShardsAgreesWithThePinnedContentThroughRestartsAndImports() {
+    void theIndexOfShardsAgreesWithThePinnedContentThroughRestartsAndSalvages() {
         Random random = new Random(5);
         Map<Cid, int[]> pinned = new TreeMap<>();
         for (int round = 0; round < 200; round++) {
@@ -244,6 +245,7 @@ class ShardedPinsTest {
                 fakes.state.pins.remove(dag);
             }
             if (random.nextInt(20) == 0) {
+                store.rows.keySet().removeIf(lost -> random.nextBoolean());
                 fakes.state.newEpoch();
             }
             if (random.nextInt(3) == 0) {

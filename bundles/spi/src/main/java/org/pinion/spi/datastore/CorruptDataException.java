@@ -16,6 +16,7 @@ package org.pinion.spi.datastore;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.flow.Cursor;
 
 /**
  * Stored bytes failed their checksum, or the file that held them is missing or truncated. The code is
@@ -47,5 +48,31 @@ public final class CorruptDataException extends ClusterException {
     /** The key of the corrupt row; null if a range of unknown keys is unreadable. */
     public byte @Nullable [] key() {
         return key == null ? null : key.clone();
+    }
+
+    /** A scan without its corrupt rows, which the store reports itself. The result must not permit a deletion. */
+    public static <T> Cursor<T> skipIn(Cursor<T> scan) {
+        return skipIn(scan, () -> {});
+    }
+
+    /** As {@link #skipIn(Cursor)}; {@code onSkip} runs for each corrupt row or range of rows. */
+    public static <T> Cursor<T> skipIn(Cursor<T> scan, Runnable onSkip) {
+        return new Cursor<>() {
+            @Override
+            public @Nullable T next() {
+                while (true) {
+                    try {
+                        return scan.next();
+                    } catch (CorruptDataException corrupt) {
+                        onSkip.run();
+                    }
+                }
+            }
+
+            @Override
+            public void close() {
+                scan.close();
+            }
+        };
     }
 }

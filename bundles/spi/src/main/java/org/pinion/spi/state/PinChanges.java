@@ -13,6 +13,7 @@
  */
 package org.pinion.spi.state;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
@@ -41,7 +42,20 @@ public interface PinChanges {
      * @param epoch changes whenever the pin set may have changed without an entry, as by an import or an earlier release
      * @param sequence grows with each change of one epoch
      */
-    record Position(long epoch, long sequence) {}
+    record Position(long epoch, long sequence) {
+        /** The length of the stored form. */
+        public static final int BYTES = 2 * Long.BYTES;
+
+        /** Reads the stored form. */
+        public static Position read(ByteBuffer in) {
+            return new Position(in.getLong(), in.getLong());
+        }
+
+        /** The stored form: the epoch and the sequence, big endian. */
+        public byte[] bytes() {
+            return ByteBuffer.allocate(BYTES).putLong(epoch).putLong(sequence).array();
+        }
+    }
 
     /**
      * Consecutive changes.

@@ -31,7 +31,7 @@ record FeedPosition(
         PinChanges.Position log,
         boolean rebuilding,
         @Nullable Cid scanned) {
-    private static final int FIXED_BYTES = 2 * Long.BYTES + 1;
+    private static final int FIXED_BYTES = PinChanges.Position.BYTES + 1;
 
     /** Null if the row is missing or damaged. */
     static @Nullable FeedPosition read(Datastore store, byte[] key) {
@@ -42,7 +42,7 @@ record FeedPosition(
             }
             ByteBuffer in = ByteBuffer.wrap(row);
             return new FeedPosition(
-                    new PinChanges.Position(in.getLong(), in.getLong()),
+                    PinChanges.Position.read(in),
                     in.get() != 0,
                     in.hasRemaining() ? Cid.ofBytes(Arrays.copyOfRange(row, FIXED_BYTES, row.length)) : null);
         } catch (CorruptDataException | IllegalArgumentException damaged) {
@@ -53,8 +53,7 @@ record FeedPosition(
     byte[] encode() {
         byte[] cid = scanned == null ? new byte[0] : scanned.bytes();
         return ByteBuffer.allocate(FIXED_BYTES + cid.length)
-                .putLong(log.epoch())
-                .putLong(log.sequence())
+                .put(log.bytes())
                 .put((byte) (rebuilding ? 1 : 0))
                 .put(cid)
                 .array();

@@ -86,7 +86,7 @@ final class ChangeLogs {
         try {
             byte[] value = store.get().get(Space.META, row);
             ByteBuffer in = value == null ? null : ByteBuffer.wrap(value);
-            return in == null ? null : new Place(new PinChanges.Position(in.getLong(), in.getLong()), in.getLong());
+            return in == null ? null : new Place(PinChanges.Position.read(in), in.getLong());
         } catch (CorruptDataException damaged) {
             return null;
         }
@@ -97,9 +97,8 @@ final class ChangeLogs {
         if (place == null || place.equals(saved())) {
             return;
         }
-        byte[] value = ByteBuffer.allocate(3 * Long.BYTES)
-                .putLong(place.pins.epoch())
-                .putLong(place.pins.sequence())
+        byte[] value = ByteBuffer.allocate(PinChanges.Position.BYTES + Long.BYTES)
+                .put(place.pins.bytes())
                 .putLong(place.records)
                 .array();
         try {

@@ -355,7 +355,7 @@ final class BlockFiles implements StoreDisks {
         if (usable == Long.MAX_VALUE) {
             return Cursor.empty();
         }
-        return PackRows.readable(SegmentRows.membersBehind(catalog.rows(), segment.number(), usable))
+        return CorruptDataException.skipIn(SegmentRows.membersBehind(catalog.rows(), segment.number(), usable))
                 .filter(this::mayBeCurrent)
                 .map(Member::key);
     }

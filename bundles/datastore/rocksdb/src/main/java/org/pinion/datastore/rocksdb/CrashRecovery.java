@@ -20,6 +20,7 @@ import java.util.Set;
 import org.pinion.datastore.rocksdb.PackRows.Placed;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
@@ -56,7 +57,7 @@ final class CrashRecovery {
     }
 
     private static void dropUnsyncedBlocks(BlockFiles files, Segment segment) {
-        try (Cursor<Member> members = PackRows.readable(
+        try (Cursor<Member> members = CorruptDataException.skipIn(
                 SegmentRows.membersBehind(files.catalog().rows(), segment.number(), segment.durable()))) {
             Member member = members.next();
             while (member != null) {

@@ -95,7 +95,7 @@ final class IndexEdit implements AutoCloseable {
             return false;
         }
         List<byte[]> keys = new ArrayList<>(places.subMap(from, to).keySet());
-        PackRows.readable(PackRows.places(catalog.rows(), from, to)).forEach(block -> keys.add(block.key()));
+        CorruptDataException.skipIn(PackRows.places(catalog.rows(), from, to)).forEach(block -> keys.add(block.key()));
         keys.forEach(this::unplace);
         batch.deleteRange(Space.META, PackRows.place(from), PackRows.place(to));
         return !keys.isEmpty();

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pinion.datastore.rocksdb.PackRows.Placed;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
@@ -65,7 +66,8 @@ final class MissingFiles {
             if (segment.disk() == BlockDisk.HOME && segment.state() != Segment.State.LOSS_ACCEPTED) {
                 long size = files.segment(segment.number()).toFile().length();
                 if (size < segment.durable()
-                        && !PackRows.readable(SegmentRows.members(rows, segment.number(), size, segment.durable()))
+                        && !CorruptDataException.skipIn(
+                                        SegmentRows.members(rows, segment.number(), size, segment.durable()))
                                 .take(1)
                                 .isEmpty()) {
                     segments.put(segment.number(), segment);

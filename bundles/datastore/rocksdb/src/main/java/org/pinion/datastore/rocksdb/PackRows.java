@@ -80,28 +80,7 @@ final class PackRows {
     }
 
     static Cursor<Placed> readablePlaces(Datastore rows) {
-        return readable(places(rows, new byte[0], null));
-    }
-
-    /** Skips the corrupt rows of a scan. Its result must not permit a deletion. */
-    static <T> Cursor<T> readable(Cursor<T> scan) {
-        return new Cursor<>() {
-            @Override
-            public @Nullable T next() {
-                while (true) {
-                    try {
-                        return scan.next();
-                    } catch (CorruptDataException e) {
-                        // The store has noted the corrupt table and reports it.
-                    }
-                }
-            }
-
-            @Override
-            public void close() {
-                scan.close();
-            }
-        };
+        return CorruptDataException.skipIn(places(rows, new byte[0], null));
     }
 
     static byte[] unsynced(long pack) {
@@ -110,7 +89,7 @@ final class PackRows {
 
     static Set<Long> unsynced(Datastore rows) {
         Set<Long> packs = new HashSet<>();
-        try (Cursor<Row> all = readable(rows.scan(Space.META, UNSYNCED, unsynced(Long.MAX_VALUE)))) {
+        try (Cursor<Row> all = CorruptDataException.skipIn(rows.scan(Space.META, UNSYNCED, unsynced(Long.MAX_VALUE)))) {
             for (Row row = all.next(); row != null; row = all.next()) {
                 packs.add(ByteBuffer.wrap(row.key()).getLong(UNSYNCED.length));
             }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
@@ -85,7 +86,7 @@ final class RowMigration {
         List<Row> blocks = new ArrayList<>();
         long bytes = 0;
         Row next;
-        try (Cursor<Row> all = PackRows.readable(rows.scan(Space.BLOCKS, from, null))) {
+        try (Cursor<Row> all = CorruptDataException.skipIn(rows.scan(Space.BLOCKS, from, null))) {
             for (next = all.next();
                     next != null && bytes < URGENT_BYTES && blocks.size() < BlockMover.MAX_BLOCKS;
                     next = all.next()) {

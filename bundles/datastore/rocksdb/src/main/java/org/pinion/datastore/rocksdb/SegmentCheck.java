@@ -16,6 +16,7 @@ package org.pinion.datastore.rocksdb;
 import java.io.IOException;
 import java.util.Iterator;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 
 /**
@@ -80,7 +81,8 @@ final class SegmentCheck {
         long length = disk.files().segment(number).toFile().length();
         long live = 0;
         catalog.lock();
-        try (Cursor<Member> members = PackRows.readable(SegmentRows.membersBehind(catalog.rows(), number, 0))) {
+        try (Cursor<Member> members =
+                CorruptDataException.skipIn(SegmentRows.membersBehind(catalog.rows(), number, 0))) {
             for (Member member = members.next(); member != null; member = members.next()) {
                 live += member.bytes();
                 length = Math.max(length, member.end());

@@ -91,7 +91,7 @@ final class SegmentRows {
 
     /** The readable entries of the catalogue from a number on. */
     static Cursor<Segment> segments(Datastore rows, long from) {
-        return PackRows.readable(rows.scan(Space.META, segment(from), segment(Long.MAX_VALUE)))
+        return CorruptDataException.skipIn(rows.scan(Space.META, segment(from), segment(Long.MAX_VALUE)))
                 .map(row -> Segment.decode(ByteBuffer.wrap(row.key()).getLong(SEGMENTS.length), row.value()));
     }
 
@@ -142,7 +142,7 @@ final class SegmentRows {
     /** The folders of the data disks by their IDs. */
     static Map<Long, Path> disks(Datastore rows) {
         Map<Long, Path> disks = new HashMap<>();
-        try (Cursor<Row> all = PackRows.readable(rows.scan(Space.META, DISKS, disk(-1)))) {
+        try (Cursor<Row> all = CorruptDataException.skipIn(rows.scan(Space.META, DISKS, disk(-1)))) {
             for (Row row = all.next(); row != null; row = all.next()) {
                 disks.put(
                         ByteBuffer.wrap(row.key()).getLong(DISKS.length),

@@ -163,25 +163,7 @@ final class SizeStore implements PinSizes {
     /** Corrupt rows are skipped. */
     private Cursor<Datastore.Row> rows(byte[] prefix, @Nullable Cid after) {
         byte[] from = after == null ? prefix : Arrays.copyOf(key(prefix, after), prefix.length + after.size() + 1);
-        Cursor<Datastore.Row> rows = datastore.get().scan(Space.META, from, end(prefix));
-
-        return new Cursor<>() {
-            @Override
-            public Datastore.@Nullable Row next() {
-                while (true) {
-                    try {
-                        return rows.next();
-                    } catch (CorruptDataException corrupt) {
-                        // The cursor continues after the corrupt rows.
-                    }
-                }
-            }
-
-            @Override
-            public void close() {
-                rows.close();
-            }
-        };
+        return CorruptDataException.skipIn(datastore.get().scan(Space.META, from, end(prefix)));
     }
 
     @Override

@@ -71,9 +71,10 @@ public final class DhtRecordRows implements RecordStore {
     @Override
     public List<Row> scan(byte[] from, byte[] to, int limit) {
         List<Row> found = new ArrayList<>();
-        try (Cursor<Datastore.Row> rows = datastore().scan(Space.NODE, rowKey(from), rowKey(to))) {
+        try (Cursor<Datastore.Row> rows =
+                CorruptDataException.skipIn(datastore().scan(Space.NODE, rowKey(from), rowKey(to)))) {
             while (found.size() < limit) {
-                Datastore.Row row = nextIntact(rows);
+                Datastore.Row row = rows.next();
                 if (row == null) {
                     break;
                 }
@@ -81,16 +82,6 @@ public final class DhtRecordRows implements RecordStore {
             }
         }
         return found;
-    }
-
-    private static Datastore.@Nullable Row nextIntact(Cursor<Datastore.Row> rows) {
-        while (true) {
-            try {
-                return rows.next();
-            } catch (CorruptDataException corrupt) {
-                // the cursor continues after the corrupt rows
-            }
-        }
     }
 
     @Override

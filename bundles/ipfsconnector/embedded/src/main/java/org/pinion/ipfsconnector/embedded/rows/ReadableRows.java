@@ -39,7 +39,7 @@ public final class ReadableRows<T> implements Cursor<T> {
 
     /** Reads a scan that the caller has started. */
     public ReadableRows(Cursor<Row> rows, Function<Row, T> decoder, Runnable onSkip) {
-        this.rows = rows;
+        this.rows = CorruptDataException.skipIn(rows, onSkip);
         this.decoder = decoder;
         this.onSkip = onSkip;
     }
@@ -52,13 +52,7 @@ public final class ReadableRows<T> implements Cursor<T> {
     @Override
     public @Nullable T next() {
         while (true) {
-            Row row;
-            try {
-                row = rows.next();
-            } catch (CorruptDataException corrupt) {
-                onSkip.run();
-                continue;
-            }
+            Row row = rows.next();
             try {
                 return row == null ? null : decoder.apply(row);
             } catch (IllegalArgumentException malformed) {
