@@ -242,8 +242,9 @@ class RepairTest extends RepairFixture {
         startWithoutGrace(3);
         cluster.run(Duration.ofSeconds(3));
         start(2);
-        pins(1, 0, 2);
-        pins(1, 0, 3);
+        // Their surveys ask only the small side, so they end before the other pings expire.
+        pins(1, 1, 2);
+        pins(1, 1, 3);
         cluster.run(Duration.ofSeconds(31));
         long writes = cluster.peer(0).pinWrites;
 
