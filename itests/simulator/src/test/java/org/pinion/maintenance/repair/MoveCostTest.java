@@ -102,10 +102,9 @@ class MoveCostTest extends RepairFixture {
             assertThat(moved.messages()).isLessThanOrEqualTo(added.messages());
         });
         assertThat(repaired.calls).isLessThanOrEqualTo(PINS / 2);
-        // A target gets too few pins at a time for its tracker to share writes, which need no fsync.
-        assertThat(repaired.writes).isLessThanOrEqualTo(2 * added.writes + PINS);
+        assertThat(repaired.writes).isLessThanOrEqualTo(2 * added.writes);
         // The drained peer also retains, releases and unpins each copy, with one write each.
-        assertThat(drained.writes).isLessThanOrEqualTo(2 * added.writes + 4 * PINS);
+        assertThat(drained.writes).isLessThanOrEqualTo(2 * added.writes + 3 * PINS);
     }
 
     private void awaitEmpty(int index) {
