@@ -125,7 +125,8 @@ public final class ClusterService {
         heartbeat.register(services);
         jobs.register(services);
         services.add(
-                EndpointProvider.class, new OverviewEndpoint(peer, heartbeat.members(), health.shortPins(), jobs::of));
+                EndpointProvider.class,
+                new OverviewEndpoint(peer, heartbeat.members(), health.underReplicatedPins(), jobs::of));
         backup.register(services);
         health.register(services);
 

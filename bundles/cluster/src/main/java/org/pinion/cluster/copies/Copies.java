@@ -28,4 +28,4 @@ import org.pinion.spi.state.PinGroups;
  * @param at what a live holder has; may ask that peer, and is valid until the census moves on
  */
 public record Copies(
-        PinGroups.Key group, long pins, @Nullable Pin pin, Function<PeerId, CopyState> at) {}
+        PinGroups.Key group, long pins, @Nullable Pin pin, Function<PeerId, ReportedCopy> at) {}

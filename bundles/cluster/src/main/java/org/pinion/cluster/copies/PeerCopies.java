@@ -52,14 +52,14 @@ final class PeerCopies {
     private boolean ended;
     private boolean failed;
     private long waitedNanos;
-    private CopyState otherwise;
+    private ReportedCopy otherwise;
 
     PeerCopies(LocalPeer local, PeerId peer, Report report) {
         this.local = local;
         this.peer = peer;
         this.report = report;
 
-        otherwise = report == Report.UNFINISHED_PINS ? CopyState.COMPLETE : CopyState.MISSING;
+        otherwise = report == Report.UNFINISHED_PINS ? ReportedCopy.COMPLETE : ReportedCopy.MISSING;
     }
 
     /** Whether its rows are the pins that it has, and not those that it lacks. */
@@ -68,7 +68,7 @@ final class PeerCopies {
     }
 
     /** The state of the pins that it does not mention. */
-    CopyState otherwise() {
+    ReportedCopy otherwise() {
         return otherwise;
     }
 
@@ -79,9 +79,9 @@ final class PeerCopies {
         return row == null ? null : row.cid();
     }
 
-    CopyState of(Cid wanted) {
+    ReportedCopy of(Cid wanted) {
         PinInfo row = skipWhile(cid -> cid.compareTo(wanted) < 0);
-        return row != null && row.cid().equals(wanted) ? CopyState.of(row.status()) : otherwise;
+        return row != null && row.cid().equals(wanted) ? ReportedCopy.of(row.status()) : otherwise;
     }
 
     private @Nullable PinInfo skipWhile(Predicate<Cid> passed) {
@@ -107,7 +107,7 @@ final class PeerCopies {
             }
             LOG.debug("{} did not report its copies: {}", peer, e.getMessage());
             failed = true;
-            otherwise = RpcFailures.isUnauthorized(e) ? CopyState.UNVERIFIED : CopyState.MISSING;
+            otherwise = RpcFailures.isUnauthorized(e) ? ReportedCopy.UNVERIFIED : ReportedCopy.MISSING;
             return null;
         } finally {
             waitedNanos += local.executors().nanoTime() - began;

@@ -20,7 +20,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.Registrations;
-import org.pinion.cluster.copies.ShortPins;
+import org.pinion.cluster.copies.UnderReplicatedPinService;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.heartbeat.IpfsIdCache;
 import org.pinion.spi.cluster.Health;
@@ -60,7 +60,7 @@ public final class HealthModule {
 
     public void register(Registrations services) {
         problems.replicaCounts().digests().register();
-        peer.parts().provide(UnderReplicatedPins.class, shortPins());
+        peer.parts().provide(UnderReplicatedPins.class, underReplicatedPins());
         services.add(AlertListener.class, alerts);
         services.add(ProblemSource.class, new IpfsNodeCheck(peer, node));
         services.add(ReachSource.class, new ReachabilityCheck(peer), ProblemSource.class);
@@ -68,8 +68,8 @@ public final class HealthModule {
         services.add(ProblemSource.class, problems.replicaCounts(), FigureSource.class, PinsetListener.class);
     }
 
-    public ShortPins shortPins() {
-        return new ShortPins(peer, problems.replicaCounts().digests());
+    public UnderReplicatedPinService underReplicatedPins() {
+        return new UnderReplicatedPinService(peer, problems.replicaCounts().digests());
     }
 
     public void start() {

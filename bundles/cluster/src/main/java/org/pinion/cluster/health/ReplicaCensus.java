@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.copies.Copies;
 import org.pinion.cluster.copies.CopyCensus;
-import org.pinion.cluster.copies.CopyState;
 import org.pinion.cluster.copies.PinsetDigests;
+import org.pinion.cluster.copies.ReportedCopy;
 import org.pinion.cluster.status.PinsByHolder;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -127,24 +127,26 @@ final class ReplicaCensus {
                 lacks(copies, false);
             }
         } else if (group.replicationMin() > 0) {
-            List<CopyState> states = live.stream().map(peer -> at(peer, copies)).toList();
-            if (states.size() - Collections.frequency(states, CopyState.MISSING) < group.replicationMin()) {
+            List<ReportedCopy> states =
+                    live.stream().map(peer -> at(peer, copies)).toList();
+            if (states.size() - Collections.frequency(states, ReportedCopy.MISSING) < group.replicationMin()) {
                 lacks(copies, false);
             }
-            tooMany += Collections.frequency(states, CopyState.COMPLETE) > group.replicationMax() ? copies.pins() : 0;
+            tooMany +=
+                    Collections.frequency(states, ReportedCopy.COMPLETE) > group.replicationMax() ? copies.pins() : 0;
         }
     }
 
     private boolean isAnywhere(Copies copies) {
         return members.live.stream().limit(MAX_ASKED_FOR_EVERYWHERE).anyMatch(peer -> {
-            CopyState state = at(peer, copies);
-            return state == CopyState.UNVERIFIED ? members.trusted.test(peer) : state != CopyState.MISSING;
+            ReportedCopy state = at(peer, copies);
+            return state == ReportedCopy.UNVERIFIED ? members.trusted.test(peer) : state != ReportedCopy.MISSING;
         });
     }
 
-    private CopyState at(PeerId peer, Copies copies) {
+    private ReportedCopy at(PeerId peer, Copies copies) {
         return members.unaskable.contains(peer)
-                ? CopyState.UNVERIFIED
+                ? ReportedCopy.UNVERIFIED
                 : copies.at().apply(peer);
     }
 

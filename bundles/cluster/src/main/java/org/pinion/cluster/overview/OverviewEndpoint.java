@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.copies.ShortPins;
+import org.pinion.cluster.copies.UnderReplicatedPinService;
 import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
@@ -58,12 +58,15 @@ public final class OverviewEndpoint implements EndpointProvider {
 
     private final LocalPeer local;
     private final MemberList members;
-    private final ShortPins copies;
+    private final UnderReplicatedPinService copies;
     private final Function<List<PeerId>, List<PeerJobs>> jobs;
 
     /** {@code jobs} asks peers for their jobs. */
     public OverviewEndpoint(
-            LocalPeer local, MemberList members, ShortPins copies, Function<List<PeerId>, List<PeerJobs>> jobs) {
+            LocalPeer local,
+            MemberList members,
+            UnderReplicatedPinService copies,
+            Function<List<PeerId>, List<PeerJobs>> jobs) {
         this.local = local;
         this.members = members;
         this.copies = copies;

@@ -14,7 +14,6 @@
 package org.pinion.cluster.status;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +21,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.common.SortedMerge;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -31,10 +29,11 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.job.GroupScans;
 
 /** Selects pins by their holders, from the pin set's index if it has one. Thread-safe; blocks on the disk. */
 public final class PinsByHolder {
-    /** Each group takes a cursor. With more of them, matches are frequent enough in the pin set itself. */
+    /** Each group takes a seek. With more of them, matches are frequent enough in the pin set itself. */
     private static final int MAX_GROUPS = 512;
 
     private final Part<PinState> state;
@@ -54,9 +53,7 @@ public final class PinsByHolder {
         if (index == null || keys.size() > MAX_GROUPS) {
             return state.get().list(after);
         }
-        SortedMerge<Pin> pins = new SortedMerge<>(Comparator.comparing(Pin::cid));
-        keys.forEach(key -> pins.add(() -> index.pins(key, after)));
-        return pins;
+        return GroupScans.merged(index, keys, after);
     }
 
     /** Those of the peers that may have to hold a pin, given those that count for the pins which go everywhere. */

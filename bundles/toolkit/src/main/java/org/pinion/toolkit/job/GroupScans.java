@@ -15,11 +15,10 @@ package org.pinion.toolkit.job;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.SortedMerge;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
@@ -87,42 +86,34 @@ public final class GroupScans {
                 tooMany.set(true);
                 return state.get().list(after);
             }
-            Merge merge = new Merge(index.get());
-            groups.stream().map(PinGroups.Group::key).filter(wanted).forEach(group -> merge.read(group, after));
-            return merge;
+            return merged(
+                    index.get(),
+                    groups.stream().map(PinGroups.Group::key).filter(wanted).toList(),
+                    after);
         };
         return new Scan<>(parts, executors, source, Pin::cid);
     }
 
-    /** Keeps the next pin of each group instead of an open cursor. */
-    private static final class Merge implements Cursor<Pin> {
-        private record Head(PinGroups.Key group, Pin pin) {}
+    /** The pins of some groups in the order of their CIDs, behind a CID or from the start. It keeps no cursor of a group open. */
+    public static Cursor<Pin> merged(PinGroups index, List<PinGroups.Key> groups, @Nullable Cid after) {
+        SortedMerge<Pin> pins = new SortedMerge<>(Comparator.comparing(Pin::cid));
+        for (PinGroups.Key group : groups) {
+            pins.add(() -> new Cursor<Pin>() {
+                private @Nullable Cid last = after;
 
-        private final PinGroups index;
-        private final Queue<Head> heads = new PriorityQueue<>(Comparator.comparing((Head head) -> head.pin.cid()));
+                @Override
+                public @Nullable Pin next() {
+                    try (Cursor<Pin> rest = index.pins(group, last)) {
+                        Pin pin = rest.next();
+                        last = pin == null ? last : pin.cid();
+                        return pin;
+                    }
+                }
 
-        Merge(PinGroups index) {
-            this.index = index;
+                @Override
+                public void close() {}
+            });
         }
-
-        void read(PinGroups.Key group, @Nullable Cid after) {
-            index.pins(group, after).take(1).forEach(pin -> heads.add(new Head(group, pin)));
-        }
-
-        @Override
-        public @Nullable Pin next() {
-            Head first = heads.peek();
-            if (first == null) {
-                return null;
-            }
-            // A pin that has just changed its group can be the head of both.
-            while (!heads.isEmpty() && heads.element().pin.cid().equals(first.pin.cid())) {
-                read(heads.remove().group, first.pin.cid());
-            }
-            return first.pin;
-        }
-
-        @Override
-        public void close() {}
+        return pins;
     }
 }

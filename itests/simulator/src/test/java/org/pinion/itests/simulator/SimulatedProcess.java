@@ -45,7 +45,7 @@ import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.common.ProblemSources;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.copies.PinsetDigests;
-import org.pinion.cluster.copies.ShortPins;
+import org.pinion.cluster.copies.UnderReplicatedPinService;
 import org.pinion.cluster.guards.GuardsComponent;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.jobs.JobsModule;
@@ -228,7 +228,8 @@ public final class SimulatedProcess {
         digests.register();
         registered.add(
                 EndpointProvider.class,
-                new OverviewEndpoint(local, heartbeat.members(), new ShortPins(local, digests), jobs::of));
+                new OverviewEndpoint(
+                        local, heartbeat.members(), new UnderReplicatedPinService(local, digests), jobs::of));
         new BackupModule(local, pinning).register(registered);
         parts.listen(heartbeat::partsChanged);
         local.informers().listen(heartbeat::partsChanged);

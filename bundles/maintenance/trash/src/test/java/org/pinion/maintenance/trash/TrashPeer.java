@@ -42,6 +42,7 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.ReplicaCheck;
+import org.pinion.spi.state.PinChanges;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.state.PinStateComponent;
@@ -69,6 +70,7 @@ final class TrashPeer {
         world.ipfs.holds = false;
         world.services.put(Datastore.class, datastore());
         world.services.put(PinState.class, state);
+        world.services.put(PinChanges.class, state);
         world.services.put(PinCodec.class, codec);
         world.services.put(IpfsConnector.class, world.ipfs);
         world.services.put(ReplicaCheck.class, pin -> world.replicas.isReplicated(pin));

@@ -128,7 +128,25 @@ public final class StoredRows implements TrackRows {
     @Override
     public void delete(Cid cid) {
         unwritten.remove(cid);
-        write(List.of(withPin(cid, null)), Purpose.MAKING_ROOM);
+        List<Tracked> removal = List.of(withPin(cid, null));
+        try {
+            write(removal, Purpose.MAKING_ROOM);
+        } catch (ClusterException e) {
+            if (e.code() != ErrorCode.STORAGE || !exact) {
+                throw e;
+            }
+            // A full disk still takes deletions, so the totals stay in memory until the next write of a row.
+            store.get()
+                    .write(
+                            new WriteBatch(Purpose.MAKING_ROOM).delete(Space.TRACKER, TOTALS),
+                            Datastore.Durability.LATER);
+            exact = false;
+            try {
+                write(removal, Purpose.MAKING_ROOM);
+            } finally {
+                exact = true;
+            }
+        }
     }
 
     private Tracked withPin(Cid cid, @Nullable TrackRow row) {

@@ -31,11 +31,11 @@ import org.pinion.toolkit.internal.PinCopies;
 import org.pinion.toolkit.internal.UnderReplicatedPins;
 
 /** Counts and lists the pins that are short of copies now. Thread-safe; blocks. */
-public final class ShortPins implements UnderReplicatedPins {
+public final class UnderReplicatedPinService implements UnderReplicatedPins {
     private final LocalPeer local;
     private final PinsetDigests digests;
 
-    public ShortPins(LocalPeer local, PinsetDigests digests) {
+    public UnderReplicatedPinService(LocalPeer local, PinsetDigests digests) {
         this.local = local;
         this.digests = digests;
     }
@@ -101,7 +101,7 @@ public final class ShortPins implements UnderReplicatedPins {
             return PinCopies.of(
                     copies.group(),
                     members,
-                    peer -> asked.contains(peer) && copies.at().apply(peer) == CopyState.COMPLETE);
+                    peer -> asked.contains(peer) && copies.at().apply(peer) == ReportedCopy.COMPLETE);
         }
 
         boolean isShort(Copies copies) {

@@ -17,7 +17,7 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.TrackerStatus;
 
 /** What a peer has of a pin that it should hold. */
-public enum CopyState {
+public enum ReportedCopy {
     /** The pin has failed or is lost there, or the peer does not report it. */
     MISSING,
     /** It is queued or being fetched, and no attempt has failed yet. */
@@ -27,7 +27,7 @@ public enum CopyState {
     /** The peer does not trust this one, and refuses to report. */
     UNVERIFIED;
 
-    static CopyState of(PeerPinStatus row) {
+    static ReportedCopy of(PeerPinStatus row) {
         if (row.status() == TrackerStatus.PINNED) {
             return COMPLETE;
         }
