@@ -56,6 +56,23 @@
       <artifactId>org.pinion.datastore.rocksdb-engine</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- the rows of millions of pins -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.consensus.crdt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.state</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.pintracker.common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.maintenance.sizes</artifactId>
+    </dependency>
     <!-- the planner of the rebalance simulation -->
     <dependency>
       <groupId>org.pinion</groupId>

@@ -80,8 +80,8 @@ final class GcBench {
         peer.start().stop();
         PinnedFile garbage;
         PinnedFile single;
-        try (OpenDatastore store = StoppedPeer.openStore(peer)) {
-            Blockstore all = StoppedPeer.blocks(store);
+        try (OpenDatastore store = PeerStore.openStore(peer)) {
+            Blockstore all = PeerStore.blocks(store);
             garbage = pinFile(all, blocks / 100);
             single = pinFile(all, REMOVED_BLOCKS);
             while (all.count() < blocks) {

@@ -49,10 +49,14 @@ final class GrowthBench {
         for (int pins : ScaleOptions.GROWTH_PINS) {
             table.row("pin set", "pins", pins);
             Path place = folder.resolve("growth-" + pins);
-            PinLoader.loadFirst(pins, place, PEERS, table);
+            try (ScaleCluster cluster = new ScaleCluster(place, PEERS, json -> {})) {
+                new PinLoader(cluster, new CostMeter(cluster, table), 0, pins).load();
+            }
             // The round comes first, so that its start replays the write-ahead log of the load.
-            try (ScaleCluster cluster = new ScaleCluster(place, PEERS, GrowthBench::shortenIntervals)) {
-                measureRound(cluster);
+            if (!ScaleOptions.ROUND.isZero()) {
+                try (ScaleCluster cluster = new ScaleCluster(place, PEERS, GrowthBench::shortenIntervals)) {
+                    measureRound(cluster);
+                }
             }
             try (ScaleCluster cluster = new ScaleCluster(place, PEERS, json -> {})) {
                 measureRestartAndRequests(cluster, pins);

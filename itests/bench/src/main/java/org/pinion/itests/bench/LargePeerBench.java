@@ -36,11 +36,11 @@ final class LargePeerBench {
 
     void runWithPins() throws Exception {
         int pins = ScaleOptions.LARGE_PINS;
-        String name = "large-" + pins;
-        PinLoader.loadFirst(pins, folder.resolve(name), 1, table);
-        try (ScaleCluster cluster = open(name)) {
+        try (ScaleCluster cluster = open("large-" + pins)) {
             CostMeter meter = new CostMeter(cluster, table);
 
+            PinLoader content = new PinLoader(cluster, meter, 0, pins);
+            content.load();
             compareStarts(cluster, pins + " pins");
             table.row(
                     "disk for each pin, with its blocks",
@@ -59,7 +59,7 @@ final class LargePeerBench {
                     "    peak memory (VmHWM)",
                     "MB",
                     ProcessUse.megabytes(cluster.peer(0).pid(), "VmHWM"));
-            new PinLoader(cluster, meter, 0, pins).readBack();
+            content.readBack();
             cluster.stop();
         }
     }
@@ -88,9 +88,7 @@ final class LargePeerBench {
                                 .toAbsolutePath()
                                 .toString(),
                 "STORE",
-                        StoppedPeer.dataFolder(cluster.peer(0))
-                                .resolve("rocksdb")
-                                .toString(),
+                        PeerStore.dataFolder(cluster.peer(0)).resolve("rocksdb").toString(),
                 "COUNT", Long.toString(count));
         Program.script(Duration.ofMinutes(30), variables, cluster.folder(), """
     "$JDK/bin/javac" -proc:none -d classes -sourcepath "$TESTS" "$TESTS/org/pinion/datastore/rocksdb/SparseSegments.java"

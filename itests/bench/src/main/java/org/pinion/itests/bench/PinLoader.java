@@ -19,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -27,18 +29,22 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 
 /**
- * Pins a range of {@link NumberedFiles} on a cluster, each on two peers if there are several. The blocks are written into the holders'
- * stores while they are stopped. The pins go through the REST API, so the peers write all other rows themselves. Both come in the
- * order of their hashes, which saves RocksDB most compactions. An interrupted load continues where it stopped.
+ * Pins a range of {@link NumberedFiles} on a cluster, each on two peers if there are several. The blocks, and most pins of an empty
+ * cluster, are written while the peers are stopped, in the order of their hashes, which saves RocksDB most compactions. The other pins
+ * go through the REST API.
  */
 final class PinLoader {
     private static final int BATCH = 5000;
     private static final int PINS_PER_REPORT = 100_000;
     private static final int READ_BACK = 100;
+    private static final Instant CREATED = Instant.parse("2020-01-01T00:00:00Z");
 
     private final ScaleCluster cluster;
     private final CostMeter meter;
@@ -60,38 +66,30 @@ final class PinLoader {
         progress = cluster.folder().resolve("loaded-from-" + first);
     }
 
-    /** Loads the first files with more memory and larger batches than a peer has by default, which saves CPU time. */
-    static void loadFirst(int count, Path folder, int peers, Table table) throws Exception {
-        try (ScaleCluster cluster = new ScaleCluster(folder, peers, json -> {
-            json.withObject("/pin_tracker/stateless").put("concurrent_pins", 512);
-            json.putObject("datastore")
-                    .putObject("rocksdb")
-                    .put("cache_bytes", (2L << 30) / peers)
-                    .put("write_buffer_bytes", 256 << 20)
-                    .put("max_open_files", 2000);
-        })) {
-            String options = "-Xms768m -Xmx768m -Xmn512m " + System.getenv().getOrDefault("PINION_JAVA_OPTS", "");
-            cluster.peers().forEach(peer -> peer.with("PINION_JAVA_OPTS", options));
-            new PinLoader(cluster, new CostMeter(cluster, table), 0, count).load();
-        }
-    }
-
     /** Loads what is missing. The peers are stopped before and after. */
     void load() throws Exception {
         if (Files.exists(progress) && loaded() == count) {
             return;
         }
         int[] blocks = NumberedFiles.blocksByHash(first, count);
-        if (!Files.exists(progress)) {
-            for (int peer = 0; peer < peerIds.size(); peer++) {
-                storeBlocks(peer, blocks);
-            }
-            Files.writeString(progress, "0");
-        }
         int[] files = IntStream.of(blocks)
                 .filter(index -> index % 2 == 0)
                 .map(index -> index / 2)
                 .toArray();
+        if (!Files.exists(progress)) {
+            int preloaded = first == 0 ? Math.max(0, count - ScaleOptions.ONLINE_PINS) : 0;
+            for (int peer = 0; peer < peerIds.size(); peer++) {
+                try (OpenDatastore store = PeerStore.openStore(cluster.peer(peer))) {
+                    Blockstore stored = PeerStore.blocks(store);
+                    storeBlocks(peer, stored, blocks);
+                    if (preloaded > 0) {
+                        preload(new PinPreload(cluster.peer(peer), stored), files, preloaded);
+                    }
+                    stored.sync();
+                }
+            }
+            Files.writeString(progress, Integer.toString(preloaded));
+        }
         cluster.start();
         meter.measure("load of " + (count - loaded()) + " pins", Duration.ZERO, () -> pinAll(files));
         readBack();
@@ -107,37 +105,48 @@ final class PinLoader {
         return IntStream.range(file, file + copies).map(peer -> peer % peerIds.size());
     }
 
-    private void storeBlocks(int peer, int[] indexes) throws IOException {
-        try (OpenDatastore store = StoppedPeer.openStore(cluster.peer(peer))) {
-            Blockstore blocks = StoppedPeer.blocks(store);
-            for (int from = 0; from < indexes.length; from += BATCH) {
-                blocks.put(
-                        Arrays.stream(indexes, from, Math.min(indexes.length, from + BATCH))
-                                .filter(index -> holders(index / 2).anyMatch(holder -> holder == peer))
-                                .mapToObj(NumberedFiles::block)
-                                .toList(),
-                        null);
+    private void storeBlocks(int peer, Blockstore blocks, int[] indexes) throws IOException {
+        for (int from = 0; from < indexes.length; from += BATCH) {
+            blocks.put(
+                    Arrays.stream(indexes, from, Math.min(indexes.length, from + BATCH))
+                            .filter(index -> holders(index / 2).anyMatch(holder -> holder == peer))
+                            .mapToObj(NumberedFiles::block)
+                            .toList(),
+                    null);
+        }
+        report(blocks.count() + " blocks at peer" + peer);
+    }
+
+    private void preload(PinPreload store, int[] files, int pins) throws IOException {
+        List<PeerId> peers = peerIds.stream().map(PeerId::parse).toList();
+        for (int from = 0; from < pins; from += BATCH) {
+            List<PinPreload.FilePin> batch = new ArrayList<>();
+            for (int i = from; i < Math.min(pins, from + BATCH); i++) {
+                PinOptions options = PinOptions.builder()
+                        .name("file " + i)
+                        .replication(copies, copies)
+                        .build();
+                Pin pin = Pin.of(NumberedFiles.root(files[i]).cid(), options)
+                        .withAllocations(holders(files[i]).mapToObj(peers::get).toList())
+                        .withTimestamp(CREATED.plusSeconds(i));
+                batch.add(new PinPreload.FilePin(files[i], pin));
             }
-            blocks.sync();
-            System.err.printf(Locale.ROOT, "peer%d stores %,d blocks%n", peer, blocks.count());
+            store.write(batch);
+            if ((from + BATCH) % PINS_PER_REPORT == 0) {
+                report((from + batch.size()) + " pins");
+            }
         }
     }
 
+    private static void report(String stored) throws IOException {
+        System.err.printf(Locale.ROOT, "stored %s after %.0f CPU s%n", stored, ProcessUse.clientCpuSeconds());
+    }
+
     private void pinAll(int[] files) throws IOException {
-        long start = System.nanoTime();
         for (int from = loaded(); from < count; from += BATCH) {
-            Files.writeString(progress, Integer.toString(from));
             int to = Math.min(count, from + BATCH);
             bulk("pin", IntStream.range(from, to).mapToObj(i -> pinLine(files[i], "file " + (first + i))));
             awaitPinned(files[to - 1]);
-            if (to % PINS_PER_REPORT == 0) {
-                System.err.printf(
-                        Locale.ROOT,
-                        "%,d pins after %.0f s and %.0f CPU s%n",
-                        to,
-                        (System.nanoTime() - start) / 1e9,
-                        meter.processes().cpuSeconds());
-            }
         }
         awaitFinished(first + count);
     }

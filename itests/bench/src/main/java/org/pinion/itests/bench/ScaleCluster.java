@@ -177,7 +177,7 @@ final class ScaleCluster implements AutoCloseable {
 
     /** The length of all files in a peer's datastore. */
     static long storeBytes(TestPeer peer) {
-        return bytes(StoppedPeer.dataFolder(peer).toFile());
+        return bytes(PeerStore.dataFolder(peer).toFile());
     }
 
     /** Unlike {@code Files.walk}, this tolerates files that a running peer deletes. */

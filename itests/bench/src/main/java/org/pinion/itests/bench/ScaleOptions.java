@@ -21,10 +21,13 @@ import java.util.stream.Stream;
 
 /** The system properties of {@link ScaleBench}. */
 final class ScaleOptions {
-    /** Keeps the loaded peers for later runs, which also continue an interrupted load. By default they are deleted. */
+    /** Keeps the loaded peers for later runs. By default they are deleted. */
     static final Optional<Path> FOLDER = Optional.ofNullable(System.getProperty("scale.folder"))
             .map(Path::of)
             .map(Path::toAbsolutePath);
+
+    /** The last pins of a load go through the REST API, at several times the CPU time of the others. */
+    static final int ONLINE_PINS = Integer.getInteger("scale.online.pins", 1000);
 
     /** The sizes of the pin set in the part {@code growth}. */
     static final List<Integer> GROWTH_PINS = Stream.of(
@@ -32,7 +35,7 @@ final class ScaleOptions {
             .map(Integer::valueOf)
             .toList();
 
-    /** The interval of all periodic work while a round is measured. */
+    /** The interval of all periodic work while a round is measured; 0 omits the round. */
     static final Duration ROUND = Duration.ofSeconds(Integer.getInteger("scale.round.seconds", 60));
 
     /** A restart is watched for at least this long, because some jobs begin a minute after the start. */

@@ -25,8 +25,8 @@ import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 
 /** Opens the store of a stopped peer, which is the cheapest way to give it millions of blocks. */
-final class StoppedPeer {
-    private StoppedPeer() {}
+final class PeerStore {
+    private PeerStore() {}
 
     static Path dataFolder(TestPeer peer) {
         return peer.folder().resolve("pinion/data");
@@ -36,7 +36,7 @@ final class StoppedPeer {
         return ServiceLoader.load(DatastoreFactory.class)
                 .findFirst()
                 .orElseThrow()
-                .open(dataFolder(peer), Map.of());
+                .open(dataFolder(peer), Map.of("write.buffer.bytes", 256L << 20, "max.open.files", 1000));
     }
 
     static Blockstore blocks(OpenDatastore store) {
