@@ -36,7 +36,7 @@ final class PeerStore {
         return ServiceLoader.load(DatastoreFactory.class)
                 .findFirst()
                 .orElseThrow()
-                .open(dataFolder(peer), Map.of("write.buffer.bytes", 256L << 20, "max.open.files", 1000));
+                .open(dataFolder(peer), Map.of("write.buffer.bytes", 1L << 30, "max.open.files", 1000));
     }
 
     static Blockstore blocks(OpenDatastore store) {
