@@ -40,7 +40,6 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.toolkit.query.Queries;
@@ -74,7 +73,6 @@ final class CopyRequests {
     private final PeerId self;
     private final Executors executors;
     private final Queries queries;
-    private final Part<PeerQueries> transport;
     private final Part<RpcClient> rpc;
     private final Part<PinTracker> tracker;
     private final Map<PeerId, Queue<Waiter>> queued = new HashMap<>();
@@ -85,7 +83,6 @@ final class CopyRequests {
         self = peer.id();
         executors = peer.executors();
         queries = new Queries(peer.parts());
-        transport = peer.part(PeerQueries.class);
         rpc = peer.part(RpcClient.class);
         tracker = peer.part(PinTracker.class);
     }
@@ -111,7 +108,7 @@ final class CopyRequests {
     /** Adds a question, which may wait for the next {@link #flush}. The future never fails. */
     CompletableFuture<CopyReport> add(PeerId peer, Cid cid) {
         Waiter waiter = new Waiter(cid, new CompletableFuture<>());
-        return !peer.equals(self) && transport.now() != null && offer(peer, waiter) ? waiter.report : askOne(peer, cid);
+        return !peer.equals(self) && queries.isAvailable() && offer(peer, waiter) ? waiter.report : askOne(peer, cid);
     }
 
     private synchronized boolean offer(PeerId peer, Waiter waiter) {

@@ -47,6 +47,11 @@ public final class Queries {
         transport = parts.of(PeerQueries.class);
     }
 
+    /** Whether queries can be sent now. Never blocks. */
+    public boolean isAvailable() {
+        return transport.now() != null;
+    }
+
     /** Answers a query. The handler gets the caller and the request, on a thread that may block. */
     public <Q extends Record, R extends Record> void answer(Query<Q, R> query, BiFunction<PeerId, Q, R> handler) {
         answerWithStream(query, (caller, request) -> Cursor.of(List.of(handler.apply(caller, request))));

@@ -13,7 +13,7 @@
  */
 /** Typed requests to one peer or to many. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.toolkit.query;
 

@@ -27,6 +27,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.toolkit.job.JobBuilder;
 
@@ -61,6 +62,11 @@ public final class TableRows<R> {
     /** Whether reads need not wait. A third-party consensus may have no records at all. Never blocks. */
     public boolean isReadable() {
         return records.now() != null;
+    }
+
+    /** The log of the changes of all tables; empty if the consensus keeps none. Waits for the records like a read. */
+    public Optional<RecordChanges> changeLog() {
+        return records.get() instanceof RecordChanges log ? Optional.of(log) : Optional.empty();
     }
 
     /** Why this peer cannot write now; empty if it can. Never blocks. */

@@ -26,9 +26,9 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.PinChanges;
+import org.pinion.toolkit.table.TableRows;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +39,7 @@ final class ChangeLogs {
 
     private final Part<Datastore> store;
     private final Part<PinChanges> pins;
-    private final Part<ClusterRecords> records;
+    private final TableRows<byte[]> records;
     private final byte[] row;
 
     /** A position in both logs. */
@@ -55,21 +55,24 @@ final class ChangeLogs {
     ChangeLogs(Parts parts, String reader) {
         store = parts.of(Datastore.class);
         pins = parts.of(PinChanges.class);
-        records = parts.of(ClusterRecords.class);
+        records = RequestRecords.ENCODED.open(parts);
         row = ("requests/l" + reader).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** The place behind the latest changes; null if a third-party consensus keeps no log. */
     @Nullable
     Place end() {
-        return records.get() instanceof RecordChanges log ? new Place(pins.get().end(), log.nextChange()) : null;
+        return records.changeLog()
+                .map(log -> new Place(pins.get().end(), log.nextChange()))
+                .orElse(null);
     }
 
     /** The next changes; null if the place is unusable, so that the reader has to read all requests. */
     @Nullable
     Page after(@Nullable Place place, boolean withPins) {
+        RecordChanges log = records.changeLog().orElse(null);
         if (place == null
-                || !(records.get() instanceof RecordChanges log)
+                || log == null
                 || place.pins.epoch() != pins.get().end().epoch()) {
             return null;
         }
