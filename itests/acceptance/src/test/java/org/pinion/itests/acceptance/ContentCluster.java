@@ -217,12 +217,12 @@ final class ContentCluster implements AutoCloseable {
         });
     }
 
-    /** Flips a bit of the content wherever the peer's packs and blobs have it, and returns the damaged files. */
+    /** Flips a bit of the content wherever the peer's segments and blobs have it, and returns the damaged files. */
     static List<Path> flipBit(TestPeer peer, Content content, int offset) throws IOException {
         String wanted = new String(content.bytes(), offset, 32, StandardCharsets.ISO_8859_1);
         List<Path> damaged = new ArrayList<>();
         try (Stream<Path> all = Files.walk(peer.folder())) {
-            for (Path file : all.filter(path -> path.toString().matches(".*(\\.blob|/packs/.+)"))
+            for (Path file : all.filter(path -> path.toString().matches(".*\\.(blob|seg)"))
                     .toList()) {
                 int at = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).indexOf(wanted);
                 if (at >= 0) {
