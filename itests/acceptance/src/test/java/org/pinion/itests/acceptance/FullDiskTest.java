@@ -51,6 +51,8 @@ class FullDiskTest {
                         .start()) {
             List<String> pinned = fill(peer);
             assertThat(pinned).hasSizeBetween(2, 6);
+            // A batch of blocks is refused as a whole, so up to its size can still be free.
+            Files.write(disk.folder().resolve("rest"), new byte[2_000_000]);
             awaitFreeSpace(peer, true);
             Await.until(
                     "the full disk is an alert",
