@@ -196,3 +196,11 @@ export function pinLink({cid, name}) {
 export function meter(percent, label, kind) {
   return h('span', {class: 'fill', 'data-kind': kind}, h('progress', {max: 100, value: percent, 'aria-label': label}), `${Math.round(percent)}%`);
 }
+
+/**
+ * @param {string[]} silent the names of the peers that did not respond
+ * @returns {HTMLElement | false}
+ */
+export function incomplete(silent) {
+  return note(`This list may be incomplete, because there was no response from ${silent.join(', ')}.`);
+}

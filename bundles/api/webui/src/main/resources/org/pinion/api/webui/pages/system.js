@@ -16,10 +16,8 @@
 
 import {get, post} from './api.js';
 import {every} from './cluster.js';
-import {button, confirm, h, say, show} from './dom.js';
-import {tabs} from './panel.js';
+import {button, confirm, h, say} from './dom.js';
 import {redraw} from './redraw.js';
-import {policyTab} from './policy.js';
 import {report, settingsTab} from './settings.js';
 import {ago} from './text.js';
 
@@ -49,7 +47,7 @@ function componentRows(rows, mayChange, refresh) {
       mayChange && h('td', {class: 'do'}, SWAPPABLE.has(row.type) && row.state === 'off' && inUse && swapButton(row, inUse.implementation, refresh))));
 }
 
-function componentsTab(signal) {
+export function componentsTab({signal}) {
   const problem = h('div');
   const table = h('table', {class: 'components'});
   const refresh = every(signal, 10, async () => {
@@ -63,10 +61,6 @@ function componentsTab(signal) {
   return [problem, h('section', {class: 'card flush', 'aria-label': 'Components'}, table)];
 }
 
-export function system({root, signal, rest, query}) {
-  const views = {settings: settingsTab, policy: policyTab, components: componentsTab};
-  const current = Object.hasOwn(views, rest[0]) ? rest[0] : 'settings';
-  show(root, h('div', {class: 'title'}, h('h1', null, 'System')),
-      tabs('system', [['settings', 'Settings'], ['policy', 'Cluster policy'], ['components', 'Components']], current),
-      views[current](signal, query.get('find') ?? ''));
+export function settings({signal, query}) {
+  return settingsTab(signal, query.get('find') ?? '');
 }

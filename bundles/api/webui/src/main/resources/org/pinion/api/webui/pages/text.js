@@ -131,3 +131,11 @@ const WORDS = {
 export function status(text) {
   return WORDS[text] ?? text.replaceAll('_', ' ');
 }
+
+/**
+ * @param {number | undefined} value a size that a peer may not have reported
+ * @returns {string}
+ */
+export function knownBytes(value) {
+  return value === undefined ? 'unknown' : bytes(value);
+}

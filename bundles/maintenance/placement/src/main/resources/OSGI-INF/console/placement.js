@@ -12,53 +12,14 @@
  * limitations under the License.
  */
 
-/* The tabs about where copies are: the controller with the states of the peers, and the placement rules. */
+/* The Placement tab: rules, tags, and why a pin is where it is. */
 
-import {get} from './api.js';
-import {button, h, show} from './dom.js';
-import {list} from './lists.js';
-import {actions, badge, note, panel, pinLink, table} from './panel.js';
-import {stateActions, stateProgress} from './peer-states.js';
-import {bytes, count, plural, sentence} from './text.js';
+import {get} from '../api.js';
+import {button, h, show} from '../dom.js';
+import {list} from '../lists.js';
+import {note, panel, pinLink, table} from '../panel.js';
 
 const MAX_ROWS = 100;
-const CONTROLLER = {idle: 'good', working: 'busy', paused: 'warn', held: 'warn'};
-const PEER = {active: 'good', draining: 'busy', offline: 'bad'};
-
-/**
- * @param {AbortSignal} signal
- * @returns {HTMLElement[]}
- */
-export function repairTab(signal) {
-  return [
-    panel('Repair', signal, async (action) => {
-      const status = await get('repair', null, signal);
-      return [
-        h('p', null, badge(status.state, CONTROLLER), ' ', status.hold_reason && sentence(status.hold_reason)),
-        !status.repair_enabled && note('Lost copies are not replaced, because cluster.disable_repinning is true.'),
-        note(`${plural(status.moves_in_flight, 'move')} in flight, ${plural(status.pins_waiting, 'pin')} waiting. `
-            + `The controller runs on ${status.controller_name} and has moved ${plural(status.pins_moved, 'pin')} (${bytes(status.bytes_moved)}).`),
-        status.pins_without_target > 0 && h('p', {class: 'error'}, `No peer can take ${plural(status.pins_without_target, 'pin')}. Add a peer or free some space.`),
-        table(status.peers, {
-          Peer: (peer) => h('b', {title: peer.peer}, peer.name),
-          State: (peer) => badge(peer.state === 'active' && !peer.online ? 'offline' : peer.state, PEER),
-          Progress: stateProgress,
-          Actions: (peer) => stateActions(peer, action),
-        }, 'No peers.'),
-        actions(status.state === 'paused'
-          ? action('Resume moves', {method: 'POST', path: 'repair/resume'})
-          : action('Pause moves', {method: 'POST', path: 'repair/pause', warning: 'Lost copies are not replaced until you resume.'})),
-      ];
-    }),
-    panel('Cluster records', signal, async () => [
-      note((await get('records', null, signal)).message),
-      table(await list('records/tables', null, signal), {
-        Table: (row) => h('b', null, row.table),
-        Records: (row) => count(row.records),
-      }, 'There are no records.'),
-    ]),
-  ];
-}
 
 /**
  * @param {{require: string[], exclude: string[], spread: string}} rules
@@ -73,8 +34,8 @@ function describe({require, exclude, spread}) {
 /**
  * A card that answers on request, because its endpoint is too expensive to poll or needs input.
  * @param {string} title
- * @param {import('./panel.js').Child[]} controls
- * @param {() => Promise<import('./panel.js').Child[]>} answer
+ * @param {import('../panel.js').Child[]} controls
+ * @param {() => Promise<import('../panel.js').Child[]>} answer
  * @returns {HTMLElement}
  */
 function question(title, controls, answer) {
@@ -87,10 +48,10 @@ function question(title, controls, answer) {
 }
 
 /**
- * @param {AbortSignal} signal
+ * @param {import('../views.js').Context} context
  * @returns {HTMLElement[]}
  */
-export function placementTab(signal) {
+export function placementTab({signal}) {
   const cid = h('input', {required: true, placeholder: 'CID', 'aria-label': 'CID to explain', spellcheck: 'false'});
   return [
     panel('Rules and tags', signal, async () => {

@@ -14,12 +14,12 @@
 
 /* The Webhooks view: the receivers, their queues and the latest deliveries. */
 
-import {post} from './api.js';
-import {button, h, show} from './dom.js';
-import {field, formDialog, showSecret} from './form-dialog.js';
-import {list} from './lists.js';
-import {actions, badge, note, panel, pinLink, table} from './panel.js';
-import {ago, count} from './text.js';
+import {post} from '../api.js';
+import {button, h, show} from '../dom.js';
+import {field, formDialog, showSecret} from '../form-dialog.js';
+import {list} from '../lists.js';
+import {actions, badge, note, panel, pinLink, table} from '../panel.js';
+import {ago, count} from '../text.js';
 
 const EVENTS = {
   'pin.replicated': 'A pin has its copies', 'pin.failed': 'A pin has failed', 'pin.removed': 'A pin was removed',
@@ -46,7 +46,7 @@ function addWebhook() {
 
 /**
  * @param {Record<string, any>[]} webhooks
- * @param {import('./panel.js').Action} action
+ * @param {import('../panel.js').Action} action
  * @returns {HTMLElement}
  */
 function receiverTable(webhooks, action) {

@@ -14,14 +14,14 @@
 
 /* Users, their usage and their tokens: everybody’s for administrators, and one’s own for the others. */
 
-import {get} from './api.js';
-import {every} from './cluster.js';
-import {button, h, show} from './dom.js';
-import {hasRole, me} from './identity.js';
-import {list} from './lists.js';
-import {actionButtons, actions, badge, meter, note, panel, table} from './panel.js';
-import {redraw} from './redraw.js';
-import {ago, bytes, count, moment} from './text.js';
+import {get} from '../api.js';
+import {every} from '../cluster.js';
+import {button, h, show} from '../dom.js';
+import {hasRole, me} from '../identity.js';
+import {list} from '../lists.js';
+import {actionButtons, actions, badge, meter, note, panel, table} from '../panel.js';
+import {redraw} from '../redraw.js';
+import {ago, bytes, count, moment} from '../text.js';
 import {addUser, createToken, setQuota} from './user-dialogs.js';
 
 /** @typedef {{id: string, name: string, user: string, role: string, all_pins: boolean, publish?: string, state: string, expires?: string, last_used?: string}} Token */
@@ -51,7 +51,7 @@ function usageColumns(quotaOf) {
 
 /**
  * @param {Token[]} tokens
- * @param {import('./panel.js').Action} action
+ * @param {import('../panel.js').Action} action
  * @returns {HTMLElement}
  */
 function tokenTable(tokens, action) {

@@ -14,11 +14,11 @@
 
 /* The dialogs that add a user, create a token and set a quota. */
 
-import {post} from './api.js';
-import {h, say, show} from './dom.js';
-import {field, formDialog, showSecret} from './form-dialog.js';
-import {me} from './identity.js';
-import {sentence} from './text.js';
+import {post} from '../api.js';
+import {h, say, show} from '../dom.js';
+import {field, formDialog, showSecret} from '../form-dialog.js';
+import {me} from '../identity.js';
+import {sentence} from '../text.js';
 
 const ROLES = [
   ['read', 'read: sees the user’s own pins'], ['add', 'add: also adds, but cannot unpin'], ['own', 'own: also changes and removes the user’s own pins'],

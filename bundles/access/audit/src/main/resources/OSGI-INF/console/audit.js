@@ -14,12 +14,12 @@
 
 /* The Audit view: who changed what on any peer, with filters and an export. */
 
-import {every} from './cluster.js';
-import {button, h, say, show} from './dom.js';
-import {eachItem, list} from './lists.js';
-import {badge, note, table} from './panel.js';
-import {redraw} from './redraw.js';
-import {moment, plural, sentence} from './text.js';
+import {every} from '../cluster.js';
+import {button, h, say, show} from '../dom.js';
+import {eachItem, list} from '../lists.js';
+import {badge, note, table} from '../panel.js';
+import {redraw} from '../redraw.js';
+import {moment, plural, sentence} from '../text.js';
 
 const REFRESH_SECONDS = 30;
 const MAX_ROWS = 200;

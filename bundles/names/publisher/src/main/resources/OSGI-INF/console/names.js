@@ -14,11 +14,11 @@
 
 /* The Names view: what the cluster publishes and follows, and the versions of a name. */
 
-import {h, show} from './dom.js';
-import {list} from './lists.js';
-import {actions, badge, note, panel, pinLink, table} from './panel.js';
-import {findGateway, nameUrl} from './share.js';
-import {ago, short} from './text.js';
+import {h, show} from '../dom.js';
+import {list} from '../lists.js';
+import {actions, badge, note, panel, pinLink, table} from '../panel.js';
+import {findGateway, nameUrl} from '../share.js';
+import {ago, short} from '../text.js';
 
 const STATES = {live: 'good', current: 'good', pending: 'busy', expired: 'bad', failing: 'bad', failed: 'bad'};
 

@@ -14,12 +14,12 @@
 
 /* The cluster policy. A section is one form, because some of its keys are valid only together. */
 
-import {get, post} from './api.js';
-import {every} from './cluster.js';
-import {button, confirm, h, icon, say, show} from './dom.js';
-import {control} from './settings.js';
+import {get, post} from '../api.js';
+import {every} from '../cluster.js';
+import {button, confirm, h, icon, say, show} from '../dom.js';
+import {control} from '../settings.js';
 
-/** @typedef {import('./settings.js').Settings} Settings */
+/** @typedef {import('../settings.js').Settings} Settings */
 /** @typedef {{key: string, value: string, source: string}} PolicySetting the value is JSON text, or *** for a secret */
 
 const POLICY = 'cluster policy';
@@ -128,10 +128,10 @@ function sectionForm(section, settings, all, open) {
 }
 
 /**
- * @param {AbortSignal} signal
+ * @param {import('../views.js').Context} context
  * @returns {HTMLElement[]}
  */
-export function policyTab(signal) {
+export function policyTab({signal}) {
   const problem = h('div');
   const obstacle = h('p', {class: 'note', hidden: true});
   const sections = h('div', {class: 'settings'});
