@@ -26,8 +26,10 @@ import org.pinion.client.GoTime;
  * @param description for the help
  * @param words what it can be, for completion; empty = too many to list. Only a {@link Kind#CHOICE} is checked against
  *     them: what else a text may be is known to who reads it
+ * @param format what its value names, such as {@code peer}, for completion; may be empty
  */
-public record Option(List<String> names, Kind kind, String otherwise, String description, List<String> words) {
+public record Option(
+        List<String> names, Kind kind, String otherwise, String description, List<String> words, String format) {
     /** What an option takes. */
     public enum Kind {
         /** Nothing, or {@code =true} and {@code =false}. */
@@ -48,6 +50,11 @@ public record Option(List<String> names, Kind kind, String otherwise, String des
     public Option {
         names = List.copyOf(names);
         words = List.copyOf(words);
+    }
+
+    /** An option without a format. */
+    public Option(List<String> names, Kind kind, String otherwise, String description, List<String> words) {
+        this(names, kind, otherwise, description, words, "");
     }
 
     /** An option that can be too much to be listed. */
@@ -87,7 +94,7 @@ public record Option(List<String> names, Kind kind, String otherwise, String des
 
     /** The same with words for completion. */
     public Option such(List<String> some) {
-        return new Option(names, kind, otherwise, description, some);
+        return new Option(names, kind, otherwise, description, some, format);
     }
 
     /** How it is called in messages. */

@@ -35,12 +35,7 @@ record CommandParameter(Parameter declared) {
     }
 
     Argument argument() {
-        Source source = switch (keyword("format")) {
-            case "cid" -> Source.CID;
-            case "peer" -> Source.PEER;
-            default -> Source.NONE;
-        };
-        return new Argument(name(), declared.required(), isRepeated(), source);
+        return new Argument(name(), declared.required(), isRepeated(), Source.ofFormat(keyword("format")));
     }
 
     Option option() {
@@ -48,7 +43,8 @@ record CommandParameter(Parameter declared) {
         Option.Kind kind = flag ? Option.Kind.FLAG : isRepeated() ? Option.Kind.TEXTS : Option.Kind.TEXT;
         String otherwise = RowPrinter.line(keyword("default"));
         String note = declared.required() ? " (required)" : flag && otherwise.equals("true") ? " (default: true)" : "";
-        return new Option(List.of(name()), kind, flag ? "false" : otherwise, description() + note, choices());
+        Option option = new Option(List.of(name()), kind, flag ? "false" : otherwise, description() + note, choices());
+        return Source.ofFormat(keyword("format")).completing(option);
     }
 
     String description() {

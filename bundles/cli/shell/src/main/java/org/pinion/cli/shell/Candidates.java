@@ -83,6 +83,7 @@ final class Candidates {
             case CONFIG_KEY -> before.isEmpty() ? keys(prefix) : values(before, prefix);
             case CONFIG_SECTION -> sections(prefix);
             case FILE -> files(prefix);
+            default -> List.of();
         };
     }
 
