@@ -57,6 +57,12 @@ public record ApiSchema(String name, Map<String, Object> keywords) {
     /** A parameter that takes the name or the ID of a peer. The handler gets the ID. */
     public static final ApiSchema PEER = STRING.with("format", "peer");
 
+    /** A parameter that takes the name of a user, which commands can complete. */
+    public static final ApiSchema USER = STRING.with("format", "user");
+
+    /** A parameter that takes a name that the cluster publishes, which commands can complete. */
+    public static final ApiSchema SITE = STRING.with("format", "site");
+
     /** An object; {@link #field} adds its fields. */
     public static final ApiSchema OBJECT = ofType("object");
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -371,6 +372,37 @@ public final class Endpoint {
          */
         public Endpoint raw(Route.Handler handler) {
             return new Endpoint(this, handler);
+        }
+
+        /** As {@link #json}, with a method whose instance is bound later. */
+        public <T> Declaration<T> jsonOf(Declaration.JsonMethod<T> handler) {
+            return completedBy((instance, builder) -> builder.json(call -> handler.respond(instance, call)));
+        }
+
+        /** As {@link #raw}, with a method whose instance is bound later. */
+        public <T> Declaration<T> rawOf(Declaration.RawMethod<T> handler) {
+            return completedBy((instance, builder) -> builder.raw(exchange -> handler.handle(instance, exchange)));
+        }
+
+        /**
+         * Leaves the last steps until an instance is bound, for a non-blocking handler or a condition of {@link #sensitiveIf}.
+         * {@link Declaration#unbound} lacks what these steps declare.
+         */
+        public <T> Declaration<T> completedBy(BiFunction<T, Builder, Endpoint> completion) {
+            return new Declaration<>(this, completion);
+        }
+
+        Builder copy() {
+            Builder copy = new Builder(method, name, path, summary).parameters(parameters);
+            copy.tag = tag;
+            copy.permission = permission;
+            copy.callerScoped = callerScoped;
+            copy.sensitivity = sensitivity;
+            copy.request = request;
+            copy.response = response;
+            copy.lazyResponse = lazyResponse;
+            copy.command = command;
+            return copy;
         }
     }
 }

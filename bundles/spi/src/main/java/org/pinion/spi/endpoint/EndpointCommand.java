@@ -15,6 +15,7 @@ package org.pinion.spi.endpoint;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The command of {@code ipfs-cluster-ctl} and of the shell that calls an endpoint. Its help comes from the endpoint's summary and
@@ -25,8 +26,20 @@ import java.util.List;
  * @param arguments the parameters that are positional arguments, in order; all other parameters are flags
  * @param columns the columns of the table
  * @param template one line with fields in braces, such as <code>{name} has {count} pins</code>; may be empty
+ * @param description paragraphs that follow the summary in the help; may be empty
+ * @param examples for the help; the first is the most usual
+ * @param aliases other words that run the command, such as earlier spellings; help and completion do not show them
  */
-public record EndpointCommand(String words, List<String> arguments, List<Column> columns, String template) {
+public record EndpointCommand(
+        String words,
+        List<String> arguments,
+        List<Column> columns,
+        String template,
+        String description,
+        List<Example> examples,
+        List<String> aliases) {
+    private static final Pattern WORDS = Pattern.compile("[a-z][a-z0-9-]*( [a-z][a-z0-9-]*)?");
+
     /**
      * A column of a table.
      *
@@ -35,13 +48,31 @@ public record EndpointCommand(String words, List<String> arguments, List<Column>
      */
     public record Column(String title, String field) {}
 
+    /**
+     * A use of the command.
+     *
+     * @param line with <code>{}</code> for the command, which ctl and the shell spell differently: <code>{} --times 2 Ada</code>
+     * @param remark what it does, such as "greets Ada twice"
+     */
+    public record Example(String line, String remark) {}
+
     /** Checks the words and copies the lists. */
     public EndpointCommand {
-        if (!words.matches("[a-z][a-z0-9-]*( [a-z][a-z0-9-]*)?")) {
-            throw new IllegalArgumentException("a command must be one or two lower-case words: \"" + words + "\"");
-        }
         arguments = List.copyOf(arguments);
         columns = List.copyOf(columns);
+        examples = List.copyOf(examples);
+        aliases = List.copyOf(aliases);
+        for (String spelling : plus(aliases, words)) {
+            if (!WORDS.matcher(spelling).matches()) {
+                throw new IllegalArgumentException(
+                        "a command must be one or two lower-case words: \"" + spelling + "\"");
+            }
+        }
+    }
+
+    /** A command without a description, examples or aliases. */
+    public EndpointCommand(String words, List<String> arguments, List<Column> columns, String template) {
+        this(words, arguments, columns, template, "", List.of(), List.of());
     }
 
     /** A command with the given parameters as its positional arguments. */
@@ -51,13 +82,42 @@ public record EndpointCommand(String words, List<String> arguments, List<Column>
 
     /** This command with one more column. */
     public EndpointCommand column(String title, String field) {
-        List<Column> more = new ArrayList<>(columns);
-        more.add(new Column(title, field));
-        return new EndpointCommand(words, arguments, more, template);
+        List<Column> more = plus(columns, new Column(title, field));
+        return new EndpointCommand(words, arguments, more, template, description, examples, aliases);
     }
 
     /** This command with a template for each row. */
     public EndpointCommand shownAs(String line) {
-        return new EndpointCommand(words, arguments, columns, line);
+        return new EndpointCommand(words, arguments, columns, line, description, examples, aliases);
+    }
+
+    /** This command with a description in its help. */
+    public EndpointCommand describedAs(String paragraphs) {
+        return new EndpointCommand(words, arguments, columns, template, paragraphs, examples, aliases);
+    }
+
+    /** This command with one more {@link Example}. */
+    public EndpointCommand example(String line, String remark) {
+        List<Example> more = plus(examples, new Example(line, remark));
+        return new EndpointCommand(words, arguments, columns, template, description, more, aliases);
+    }
+
+    /** This command with one more hidden alias, given with all its words. */
+    public EndpointCommand alias(String otherWords) {
+        List<String> more = plus(aliases, otherWords);
+        return new EndpointCommand(words, arguments, columns, template, description, examples, more);
+    }
+
+    /** The words, followed by the aliases. */
+    public List<String> spellings() {
+        List<String> all = new ArrayList<>(aliases);
+        all.add(0, words);
+        return List.copyOf(all);
+    }
+
+    private static <T> List<T> plus(List<T> list, T item) {
+        List<T> more = new ArrayList<>(list);
+        more.add(item);
+        return more;
     }
 }

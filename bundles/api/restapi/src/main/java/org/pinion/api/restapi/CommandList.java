@@ -13,6 +13,10 @@
  */
 package org.pinion.api.restapi;
 
+import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
+import org.pinion.spi.endpoint.Declaration;
+import org.pinion.spi.endpoint.EndpointRegistry;
 import static org.pinion.spi.endpoint.ApiSchema.BOOLEAN;
 import static org.pinion.spi.endpoint.ApiSchema.OBJECT;
 import static org.pinion.spi.endpoint.ApiSchema.STRING;
@@ -22,7 +26,6 @@ import static org.pinion.spi.endpoint.ApiSchema.choice;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -31,7 +34,7 @@ import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 
 /** Publishes the commands that endpoints declare, because {@code ipfs-cluster-ctl} runs in another process. */
-final class CommandList {
+public final class CommandList {
     private static final ApiSchema PARAMETER = OBJECT.field("name", STRING)
             .field("in", choice("path", "query"))
             .field("type", STRING)
@@ -51,19 +54,45 @@ final class CommandList {
             .field("parameters", arrayOf(PARAMETER))
             .field("columns", arrayOf(OBJECT.field("title", STRING).field("field", STRING)))
             .field("template", STRING)
+            .field("description", STRING)
+            .field("examples", arrayOf(OBJECT.field("line", STRING).field("remark", STRING)))
+            .field("aliases", arrayOf(STRING))
+            .field("alias_of", STRING)
             .named("Command");
 
     private CommandList() {}
 
-    static Endpoint endpoint(Supplier<List<Endpoint>> endpoints) {
-        return Endpoint.get("Commands", "/commands", "Lists the commands that bundles add to ctl and the shell")
+    static List<Declaration<EndpointRegistry>> declarations() {
+        return List.of(Endpoint.get("Commands", "/commands", "Lists the commands that bundles add to ctl and the shell")
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
                 .callerScoped()
                 .response(Payload.json(arrayOf(COMMAND)))
-                .json(call -> endpoints.get().stream()
-                        .flatMap(endpoint -> endpoint.command().map(command -> describe(endpoint, command)).stream())
-                        .toList());
+                .jsonOf((registry, call) -> list(registry.endpoints())));
+    }
+
+    /** The command of an endpoint that has one, as its item of {@code GET /commands} on one line. */
+    public static String json(Endpoint endpoint) {
+        JsonBuffer out = new JsonBuffer(1024);
+        JsonValues.write(out, describe(endpoint, endpoint.command().orElseThrow()));
+        return StandardCharsets.UTF_8.decode(out.view()).toString();
+    }
+
+    /** Each alias is also an item of its own, because earlier releases of ctl do not read {@code aliases}. */
+    private static List<Map<String, Object>> list(List<Endpoint> endpoints) {
+        List<Map<String, Object>> items = new ArrayList<>();
+        for (Endpoint endpoint : endpoints) {
+            endpoint.command().ifPresent(command -> {
+                Map<String, Object> item = describe(endpoint, command);
+                items.add(item);
+                for (String alias : command.aliases()) {
+                    Map<String, Object> copy = new LinkedHashMap<>(item);
+                    copy.putAll(Map.of("words", alias, "aliases", List.of(), "alias_of", command.words()));
+                    items.add(copy);
+                }
+            });
+        }
+        return items;
     }
 
     private static Map<String, Object> describe(Endpoint endpoint, EndpointCommand command) {
@@ -80,6 +109,10 @@ final class CommandList {
                 endpoint.parameters().stream().map(CommandList::describe).toList());
         json.put("columns", command.columns());
         json.put("template", command.template());
+        json.put("description", command.description());
+        json.put("examples", command.examples());
+        json.put("aliases", command.aliases());
+        json.put("alias_of", "");
         return json;
     }
 

@@ -108,11 +108,18 @@ record EndpointTable(List<Endpoint> endpoints, List<String> refusals) {
         }
         EndpointCommand mine = one.command().get();
         EndpointCommand theirs = other.command().get();
-        return mine.words().equals(theirs.words()) || isAmbiguous(mine, theirs) || isAmbiguous(theirs, mine);
+        return takesWordsOf(mine, theirs) || takesWordsOf(theirs, mine);
     }
 
     /** A command may also be a group, unless its argument could be taken for a subcommand. */
-    private static boolean isAmbiguous(EndpointCommand group, EndpointCommand member) {
-        return !group.arguments().isEmpty() && member.words().startsWith(group.words() + " ");
+    private static boolean takesWordsOf(EndpointCommand one, EndpointCommand other) {
+        for (String mine : one.spellings()) {
+            for (String theirs : other.spellings()) {
+                if (mine.equals(theirs) || (!one.arguments().isEmpty() && theirs.startsWith(mine + " "))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 }

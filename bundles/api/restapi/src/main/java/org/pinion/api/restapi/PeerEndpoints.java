@@ -13,6 +13,7 @@
  */
 package org.pinion.api.restapi;
 
+import org.pinion.spi.endpoint.Declaration;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -116,7 +117,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         all.add(WhoAmI.endpoint());
         all.add(events.endpoint());
         all.add(OpenApi.endpoint(this::endpoints));
-        all.add(CommandList.endpoint(this::endpoints));
+        all.addAll(Declaration.bind(CommandList.declarations(), this));
         // These are in IPFS Cluster's order, which also keeps "recover" from being read as a CID.
         all.addAll(new PeerRoutes(parts, executors).endpoints());
         all.addAll(new AddRoutes(parts, executors).endpoints());
