@@ -34,6 +34,37 @@
       <artifactId>org.pinion.itests.testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The declared endpoints are compared with the commands and the client. -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.common</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.toolkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.json</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.cli.catalogue</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.api.restapi</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Writes the reports that the test summary is tested with. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

@@ -32,6 +32,7 @@ import org.pinion.json.model.denylist.DenylistStatus;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -58,6 +59,10 @@ final class DenylistEndpoints {
     }
 
     List<Endpoint> all() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<DenylistEndpoints>> declarations() {
         Parameter given = Parameter.query(
                         "rule",
                         ApiSchema.arrayOf(ApiSchema.REFERENCE),
@@ -70,22 +75,22 @@ final class DenylistEndpoints {
                         .parameters(
                                 given, Parameter.query("reason", ApiSchema.STRING, "A note that is kept with the rule"))
                         .response(message)
-                        .command(EndpointCommand.of("block add", "rule").shownAs("{message}"))
-                        .json(this::add),
+                        .command(EndpointCommand.of("denylist add", "rule").alias("block add").example("{} --reason phishing /ipns/bad.example.org", "blocks a site").shownAs("{message}"))
+                        .jsonOf(DenylistEndpoints::add),
                 Endpoint.delete("BlockRemove", "/denylist", "Removes rules of the cluster")
                         .tag("denylist")
                         .parameters(given)
                         .response(message)
-                        .command(EndpointCommand.of("block rm", "rule").shownAs("{message}"))
-                        .json(this::remove),
+                        .command(EndpointCommand.of("denylist rm", "rule").alias("block rm").example("{} /ipns/bad.example.org", "unblocks a site").shownAs("{message}"))
+                        .jsonOf(DenylistEndpoints::remove),
                 Endpoint.get("BlockList", "/denylist", "Lists the rules of the cluster")
                         .tag("denylist")
                         .response(Documents.lines(DenylistRule.class))
-                        .command(EndpointCommand.of("block ls")
+                        .command(EndpointCommand.of("denylist ls").alias("block ls").example("{}", "shows what is blocked, and why")
                                 .column("RULE", "rule")
                                 .column("ADDED", "added")
                                 .column("REASON", "reason"))
-                        .json(call -> cluster.list()),
+                        .jsonOf((self, call) -> self.cluster.list()),
                 Endpoint.get(
                                 "BlockCheck",
                                 "/denylist/check",
@@ -97,13 +102,13 @@ final class DenylistEndpoints {
                                         "A CID, a path, a URL, or the name of a pin or a site")
                                 .asRequired())
                         .response(Documents.json(DenylistCheck.class))
-                        .command(EndpointCommand.of("block check", "path").shownAs("{message}"))
-                        .json(this::check),
+                        .command(EndpointCommand.of("denylist check", "path").alias("block check").example("{} /ipns/bad.example.org", "shows whether a site is blocked").shownAs("{message}"))
+                        .jsonOf(DenylistEndpoints::check),
                 Endpoint.get("BlockStatus", "/denylist/status", "Lists this peer's denylists with their mistakes")
                         .tag("denylist")
                         .response(Documents.lines(DenylistStatus.class))
-                        .command(EndpointCommand.of("block status").shownAs("{message}"))
-                        .json(call -> status()));
+                        .command(EndpointCommand.of("denylist status").alias("block status").example("{}", "shows whether every list was loaded").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.status()));
     }
 
     private CommandResult add(EndpointCall call) {

@@ -36,6 +36,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -78,10 +79,14 @@ public final class Invitations implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<Invitations>> declarations() {
         return Stream.concat(invitationEndpoints(), trustEndpoints()).toList();
     }
 
-    private Stream<Endpoint> invitationEndpoints() {
+    private static Stream<Declaration<Invitations>> invitationEndpoints() {
         return Stream.of(
                 Endpoint.post(
                                 "InvitationCreate",
@@ -94,24 +99,24 @@ public final class Invitations implements EndpointProvider {
                                 ApiSchema.STRING.with("default", "24h"),
                                 "How long the invitation is valid, such as 30m; at most 720h"))
                         .response(Documents.json(NewInvitation.class))
-                        .command(EndpointCommand.of("peers invite").shownAs("{invitation}"))
-                        .json(call -> create(call.text(EXPIRE_IN))),
+                        .command(EndpointCommand.of("peers invite").example("{}", "prints an invitation that is valid for a day").example("{} --expire-in 30m", "prints one for half an hour").describedAs("On the new machine, run \"ipfs-cluster-service init --join INVITATION\" and then \"ipfs-cluster-service daemon\". Each machine needs its own invitation, and has to reach this peer.").shownAs("{invitation}"))
+                        .jsonOf((self, call) -> self.create(call.text(EXPIRE_IN))),
                 Endpoint.get("InvitationList", "/invitations", "Lists the open invitations of this peer")
                         .tag(TAG)
                         .response(Documents.lines(OpenInvitation.class))
-                        .command(EndpointCommand.of("invitations ls")
+                        .command(EndpointCommand.of("invitations ls").example("{}", "shows the unused invitations of \"peers invite\"")
                                 .column("ID", "id")
                                 .column("EXPIRES", "expires"))
-                        .json(call -> list()),
+                        .jsonOf((self, call) -> self.list()),
                 Endpoint.delete("InvitationRevoke", "/invitations/{id}", "Revokes an invitation of this peer")
                         .tag(TAG)
-                        .parameters(Parameter.path("id", "The ID from the list of invitations"))
+                        .parameters(Parameter.path("id", ApiSchema.STRING.with("format", "invitation"), "The ID from the list of invitations"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("invitations revoke", "id").shownAs("{message}"))
-                        .json(call -> revoke(call.text("id"))));
+                        .command(EndpointCommand.of("invitations rm", "id").alias("invitations revoke").example("{} 3f9a1c07", "revokes the invitation with that ID").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.revoke(call.text("id"))));
     }
 
-    private Stream<Endpoint> trustEndpoints() {
+    private static Stream<Declaration<Invitations>> trustEndpoints() {
         return Stream.of(
                 Endpoint.post(
                                 "PeerTrust",
@@ -119,10 +124,10 @@ public final class Invitations implements EndpointProvider {
                                 "Makes all peers trust a peer, also one that was distrusted or removed (crdt)")
                         .tag(TAG)
                         .sensitive()
-                        .parameters(Parameter.path("peer", "The peer's ID"))
+                        .parameters(Parameter.path("peer", ApiSchema.STRING.with("format", "peer-id"), "The peer's ID"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("peers trust", "peer").shownAs("{message}"))
-                        .json(call -> trust(call.text("peer"))),
+                        .command(EndpointCommand.of("peers trust", "peer").example("{} 12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU", "accepts that peer's changes of the pin set").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.trust(call.text("peer"))),
                 Endpoint.delete(
                                 "InvitedPeerDistrust",
                                 "/invited-peers/{peer}",
@@ -130,8 +135,8 @@ public final class Invitations implements EndpointProvider {
                         .tag(TAG)
                         .parameters(Parameter.path("peer", ApiSchema.PEER, "The peer's name or ID"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("peers distrust", "peer").shownAs("{message}"))
-                        .json(call -> distrust(call.text("peer"))));
+                        .command(EndpointCommand.of("peers distrust", "peer").example("{} peer3", "ignores further changes that peer3 makes").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.distrust(call.text("peer"))));
     }
 
     NewInvitation create(String expireIn) {

@@ -23,6 +23,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.PolicySettings;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -38,6 +39,10 @@ record PolicyEndpoints(Part<PolicySettings> settings, PolicyWriter writer, Polic
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<PolicyEndpoints>> declarations() {
         Parameter key = Parameter.path("key", "A key such as maintenance.trash.retention, or a section");
         return List.of(
                 Endpoint.get(
@@ -47,14 +52,14 @@ record PolicyEndpoints(Part<PolicySettings> settings, PolicyWriter writer, Polic
                         .tag(TAG)
                         .parameters(Parameter.query("key", ApiSchema.STRING, "Only this key or section"))
                         .response(Documents.array(PolicySetting.class))
-                        .json(call -> list(call.text("key"))),
+                        .jsonOf((self, call) -> self.list(call.text("key"))),
                 Endpoint.post("SetPolicy", PATH + "/{key}", "Changes a setting on all present and future peers")
                         .tag(TAG)
                         .sensitive()
                         .parameters(key)
                         .request(Payload.json(ApiSchema.OBJECT.field("value", ApiSchema.STRING)))
                         .response(Documents.json(PolicyChange.class))
-                        .json(this::set),
+                        .jsonOf(PolicyEndpoints::set),
                 Endpoint.delete(
                                 "UnsetPolicy",
                                 PATH + "/{key}",
@@ -63,7 +68,7 @@ record PolicyEndpoints(Part<PolicySettings> settings, PolicyWriter writer, Polic
                         .sensitive()
                         .parameters(key)
                         .response(Documents.json(PolicyChange.class))
-                        .json(call -> change(call, null)));
+                        .jsonOf((self, call) -> self.change(call, null)));
     }
 
     private List<PolicySetting> list(String key) {

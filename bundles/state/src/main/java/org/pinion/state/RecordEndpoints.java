@@ -34,6 +34,7 @@ import org.pinion.json.model.records.RecordsStatus;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -70,42 +71,45 @@ public final class RecordEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<RecordEndpoints>> declarations() {
         Payload exported = Documents.lines(ExportedRecord.class).get();
         return List.of(
                 Endpoint.get("RecordsStatus", "/records", "Shows whether this peer can write cluster records")
                         .tag(TAG)
                         .permission(Permission.READ)
                         .response(Documents.json(RecordsStatus.class))
-                        .command(EndpointCommand.of("records status").shownAs("{message}"))
-                        .json(call -> status()),
+                        .command(EndpointCommand.of("records status").example("{}", "names the members that block writes, if any").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.status()),
                 Endpoint.get("RecordTables", "/records/tables", "Lists the tables of cluster records")
                         .tag(TAG)
                         .response(Documents.lines(RecordTable.class))
-                        .command(EndpointCommand.of("records tables")
+                        .command(EndpointCommand.of("records tables").example("{}", "shows the number and size of the records in each table")
                                 .column("TABLE", "table")
                                 .column("RECORDS", "records")
                                 .column("SIZE", "bytes:size"))
-                        .json(call -> Cursor.of(records().tables()).map(this::summary)),
+                        .jsonOf((self, call) -> Cursor.of(self.records().tables()).map(self::summary)),
                 Endpoint.get("RecordList", "/records/tables/{table}", "Lists the cluster records of a table")
                         .tag(TAG)
-                        .sensitiveIf(
-                                UNSEALED, request -> request.variable("table").equals(WEBHOOKS) && hasUnsealedWebhook())
+                        
                         .parameters(
-                                Parameter.path("table", "The name of the table"),
+                                Parameter.path("table", ApiSchema.STRING.with("format", "table"), "The name of the table"),
                                 Parameter.query("prefix", ApiSchema.STRING, "Lists only keys that begin with this"))
                         .response(Documents.lines(ListedRecord.class))
-                        .command(EndpointCommand.of("records ls", "table")
+                        .command(EndpointCommand.of("records ls", "table").example("{} invited-peers", "shows the trust records")
                                 .column("KEY", "key")
                                 .column("SIZE", "bytes:size")
                                 .column("VALUE", "preview"))
-                        .json(this::list),
+                        .completedBy((self, builder) -> builder.sensitiveIf(UNSEALED, request -> request.variable("table").equals(WEBHOOKS) && self.hasUnsealedWebhook()).json(self::list)),
                 Endpoint.get("RecordsExport", "/records/export", "Exports all cluster records")
                         .tag(TAG)
-                        .sensitiveIf(UNSEALED, request -> hasUnsealedWebhook())
+                        
                         .response(exported)
-                        .json(call -> all(records())
+                        .completedBy((self, builder) -> builder.sensitiveIf(UNSEALED, request -> self.hasUnsealedWebhook()).json(call -> all(self.records())
                                 .map(record -> new ExportedRecord(
-                                        record.table(), record.key(), JsonRecordText.base64(record)))),
+                                        record.table(), record.key(), JsonRecordText.base64(record))))),
                 Endpoint.post("RecordsImport", "/records/import", "Adds and updates exported cluster records")
                         .tag(TAG)
                         .sensitive()
@@ -115,7 +119,7 @@ public final class RecordEndpoints implements EndpointProvider {
                                         .asSecret())
                         .request(exported)
                         .response(Documents.json(ImportedRecords.class))
-                        .json(this::importRecords));
+                        .jsonOf(RecordEndpoints::importRecords));
     }
 
     private ClusterRecords records() {

@@ -32,6 +32,7 @@ import org.pinion.json.model.webhooks.WebhookDelivery;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.HttpStatusException;
@@ -45,7 +46,7 @@ import org.pinion.webhooks.WebhookProtocol.QueueCounts;
 final class WebhookEndpoints {
     private static final String TAG = "Webhooks";
     private static final Duration WAIT = Duration.ofSeconds(30);
-    private static final Parameter NAME = Parameter.path("name", "The name of the webhook");
+    private static final Parameter NAME = Parameter.path("name", ApiSchema.STRING.with("format", "webhook"), "The name of the webhook");
     private static final int MAX_NAME_CHARS = 64;
 
     private final WebhookServices services;
@@ -57,6 +58,10 @@ final class WebhookEndpoints {
     }
 
     List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<WebhookEndpoints>> declarations() {
         return List.of(
                 Endpoint.post(
                                 "WebhookAdd",
@@ -65,8 +70,7 @@ final class WebhookEndpoints {
                         .tag(TAG)
                         .sensitive()
                         .parameters(
-                                NAME,
-                                Parameter.query(
+                                Parameter.path("name", "A name for the webhook"), Parameter.query(
                                                 "url",
                                                 ApiSchema.STRING,
                                                 "The receiver, such as https://example.org/hook")
@@ -78,13 +82,13 @@ final class WebhookEndpoints {
                                                 EventType.texts().toArray(String[]::new))),
                                         "An event to send; may be repeated, and all are sent by default"))
                         .response(Documents.json(NewWebhook.class))
-                        .command(EndpointCommand.of("webhooks add", "name", "url")
+                        .command(EndpointCommand.of("webhooks create", "name", "url").alias("webhooks add").example("{} ci https://ci.example.org/hooks/ipfs", "sends all events to that URL")
                                 .shownAs("{secret}"))
-                        .json(call -> add(call.text("name"), call.text("url"), call.texts("event"))),
+                        .jsonOf((self, call) -> self.add(call.text("name"), call.text("url"), call.texts("event"))),
                 Endpoint.get("WebhookList", "/webhooks", "Lists the webhooks with their queues")
                         .tag(TAG)
                         .response(Documents.lines(Webhook.class))
-                        .command(EndpointCommand.of("webhooks ls")
+                        .command(EndpointCommand.of("webhooks ls").example("{}", "shows whether events are waiting")
                                 .column("NAME", "name")
                                 .column("URL", "url")
                                 .column("EVENTS", "events")
@@ -93,9 +97,9 @@ final class WebhookEndpoints {
                                 .column("WATCHED", "watched")
                                 .column("DROPPED", "dropped")
                                 .column("ERROR", "error"))
-                        .json(call -> call.maySeeSecrets()
-                                ? list()
-                                : list().stream()
+                        .jsonOf((self, call) -> call.maySeeSecrets()
+                                ? self.list()
+                                : self.list().stream()
                                         .map(WebhookEndpoints::redacted)
                                         .toList()),
                 Endpoint.delete(
@@ -105,14 +109,14 @@ final class WebhookEndpoints {
                         .tag(TAG)
                         .parameters(NAME)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("webhooks rm", "name").shownAs("{message}"))
-                        .json(call -> remove(call.text("name"))),
+                        .command(EndpointCommand.of("webhooks rm", "name").example("{} ci", "sends no more events to ci").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.remove(call.text("name"))),
                 Endpoint.post("WebhookTest", "/webhooks/{name}/test", "Sends a signed test event from this peer")
                         .tag(TAG)
                         .parameters(NAME)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("webhooks test", "name").shownAs("{message}"))
-                        .json(call -> test(call.text("name"))),
+                        .command(EndpointCommand.of("webhooks test", "name").example("{} ci", "fails with the reason unless ci accepts the event").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.test(call.text("name"))),
                 Endpoint.post(
                                 "WebhookEnable",
                                 "/webhooks/{name}/enable",
@@ -120,19 +124,19 @@ final class WebhookEndpoints {
                         .tag(TAG)
                         .parameters(NAME)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("webhooks enable", "name").shownAs("{message}"))
-                        .json(call -> enable(call.text("name"))),
+                        .command(EndpointCommand.of("webhooks enable", "name").example("{} ci", "resumes the deliveries to ci").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.enable(call.text("name"))),
                 deliveriesEndpoint());
     }
 
-    private Endpoint deliveriesEndpoint() {
+    private static Declaration<WebhookEndpoints> deliveriesEndpoint() {
         return Endpoint.get(
                         "WebhookDeliveries",
                         "/webhook-deliveries",
                         "Lists the latest attempts to deliver events, the newest first")
                 .tag(TAG)
                 .parameters(
-                        Parameter.query("name", ApiSchema.STRING, "Only the attempts for this webhook"),
+                        Parameter.query("name", NAME.schema(), "Only the attempts for this webhook"),
                         Parameter.query("failed", ApiSchema.BOOLEAN, "Only the attempts that failed"),
                         Parameter.query(
                                 "limit",
@@ -142,7 +146,7 @@ final class WebhookEndpoints {
                                         .with("maximum", DeliveryHistory.KEPT),
                                 "The most attempts to show"))
                 .response(Documents.lines(WebhookDelivery.class))
-                .command(EndpointCommand.of("webhooks deliveries", "name")
+                .command(EndpointCommand.of("webhooks deliveries", "name").example("{} --failed ci", "shows why deliveries to ci failed")
                         .column("TIME", "time")
                         .column("WEBHOOK", "webhook")
                         .column("EVENT", "event")
@@ -150,7 +154,7 @@ final class WebhookEndpoints {
                         .column("ATTEMPT", "attempt")
                         .column("RESULT", "result")
                         .column("ERROR", "error"))
-                .json(call -> deliveries(call.text("name"), call.flag("failed"), call.integer("limit")));
+                .jsonOf((self, call) -> self.deliveries(call.text("name"), call.flag("failed"), call.integer("limit")));
     }
 
     synchronized NewWebhook add(String name, String url, List<String> events) {

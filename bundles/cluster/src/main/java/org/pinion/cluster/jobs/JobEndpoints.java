@@ -33,6 +33,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -74,7 +75,11 @@ final class JobEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
-        Parameter job = Parameter.path("job", "The name of a job");
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<JobEndpoints>> declarations() {
+        Parameter job = Parameter.path("job", ApiSchema.STRING.with("format", "job"), "The name of a job");
         return List.of(
                 Endpoint.get("JobList", "/jobs", "Lists the background jobs with their peers, progress and last errors")
                         .tag(TAG)
@@ -85,24 +90,24 @@ final class JobEndpoints implements EndpointProvider {
                                         ApiSchema.BOOLEAN,
                                         "Also print the jobs that are idle or left to another peer"))
                         .response(Documents.json(JobListing.class))
-                        .command(EndpointCommand.of("jobs").shownAs("{message}"))
-                        .json(this::list),
+                        .command(EndpointCommand.of("jobs ls").alias("jobs").example("{}", "shows what the cluster is working on").example("{} --all --peer peer1", "lists every job of one peer").shownAs("{message}"))
+                        .jsonOf(JobEndpoints::list),
                 Endpoint.post("JobPause", "/jobs/{job}/pause", "Pauses a job on all peers for some time")
                         .tag(TAG)
                         .parameters(
                                 job,
                                 Parameter.query("for", ApiSchema.STRING.with("default", "24h"), "How long, up to 720h"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("jobs pause", "job").shownAs("{message}"))
-                        .json(call -> new CommandResult(call.text("job") + " is paused until "
-                                + pauses.pause(call.text("job"), duration(call.text("for"))))),
+                        .command(EndpointCommand.of("jobs pause", "job").example("{} --for 2h pins.backup", "suspends the backups for two hours").shownAs("{message}"))
+                        .jsonOf((self, call) -> new CommandResult(call.text("job") + " is paused until "
+                                + self.pauses.pause(call.text("job"), duration(call.text("for"))))),
                 Endpoint.post("JobResume", "/jobs/{job}/resume", "Ends the pause of a job")
                         .tag(TAG)
                         .parameters(job)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("jobs resume", "job").shownAs("{message}"))
-                        .json(call -> new CommandResult(call.text("job")
-                                + (pauses.resume(call.text("job")) ? " runs again" : " was not paused"))));
+                        .command(EndpointCommand.of("jobs resume", "job").example("{} pins.backup", "lets the backups run again").shownAs("{message}"))
+                        .jsonOf((self, call) -> new CommandResult(call.text("job")
+                                + (self.pauses.resume(call.text("job")) ? " runs again" : " was not paused"))));
     }
 
     private static Duration duration(String text) {

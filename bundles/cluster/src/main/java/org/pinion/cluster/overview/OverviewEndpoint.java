@@ -42,6 +42,7 @@ import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -75,13 +76,17 @@ public final class OverviewEndpoint implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<OverviewEndpoint>> declarations() {
         return List.of(Endpoint.get(
                         "Overview",
                         "/overview",
                         "Shows members, usable space, pins short of copies, running jobs and problems")
                 .response(Documents.json(ClusterOverview.class))
-                .command(EndpointCommand.of("overview").shownAs("{message}"))
-                .json(call -> overview()));
+                .command(EndpointCommand.of("overview").example("{}", "shows whether the cluster needs attention").shownAs("{message}"))
+                .jsonOf((self, call) -> self.overview()));
     }
 
     private ClusterOverview overview() {

@@ -27,6 +27,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -52,6 +53,10 @@ final class OwnerEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<OwnerEndpoints>> declarations() {
         Parameter cid = Parameter.path("cid", ApiSchema.CID, "The CID or name of a pin");
         return List.of(
                 Endpoint.get("PinOwners", "/owners/{cid}", "Lists who wants a pin, and on which terms")
@@ -59,7 +64,7 @@ final class OwnerEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .parameters(cid)
                         .response(Documents.lines(PinOwner.class))
-                        .command(EndpointCommand.of("pin owners", "cid")
+                        .command(EndpointCommand.of("pin owners", "cid").example("{} photos", "lists who keeps the pin named photos")
                                 .column("KIND", "kind")
                                 .column("OWNER", "owner")
                                 .column("MIN", "replication_factor_min")
@@ -67,7 +72,7 @@ final class OwnerEndpoints implements EndpointProvider {
                                 .column("MODE", "mode")
                                 .column("EXPIRES", "expire_at")
                                 .column("NAME", "name"))
-                        .json(call -> list(cid(call))),
+                        .jsonOf((self, call) -> self.list(cid(call))),
                 Endpoint.post(
                                 "AdoptPin",
                                 "/owners/{cid}/adopt",
@@ -75,9 +80,9 @@ final class OwnerEndpoints implements EndpointProvider {
                         .tag(TAG)
                         .parameters(cid)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("pin adopt", "cid").shownAs("{message}"))
-                        .json(call -> new CommandResult("the operator now owns "
-                                + BlockingWaits.awaitWrite(pinset.adopt(cid(call)))
+                        .command(EndpointCommand.of("pin adopt", "cid").example("{} photos", "takes over the pin named photos, so that it can be unpinned").shownAs("{message}"))
+                        .jsonOf((self, call) -> new CommandResult("the operator now owns "
+                                + BlockingWaits.awaitWrite(self.pinset.adopt(cid(call)))
                                         .cid() + " in place of its unknown owners")));
     }
 

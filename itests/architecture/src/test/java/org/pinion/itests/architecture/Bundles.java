@@ -75,15 +75,19 @@ final class Bundles {
         }
     }
 
-    private static final JavaClasses CODE = new ClassFileImporter()
+    /** Imported on first use, which takes seconds. */
+private static final class Imported {
+static final JavaClasses CODE = new ClassFileImporter()
             .importPaths(
                     rows().stream().map(Row::classes).filter(Files::isDirectory).toList());
 
-    private Bundles() {}
+    }
+
+private Bundles() {}
 
     /** The classes of all bundles. */
     static JavaClasses code() {
-        return CODE;
+        return Imported.CODE;
     }
 
     static List<Row> rows() {

@@ -27,6 +27,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -44,7 +45,7 @@ final class AuditEndpoints {
     private static final String TAG = "Audit";
 
     private static final List<Parameter> FILTERS = List.of(
-            Parameter.query("user", ApiSchema.STRING, "Only the entries of this user"),
+            Parameter.query("user", ApiSchema.USER, "Only the entries of this user"),
             Parameter.query("action", ApiSchema.STRING, "Only actions that contain this text, such as unpin"),
             Parameter.query("target", ApiSchema.STRING, "Only targets that contain this text, such as a CID"),
             Parameter.query(
@@ -72,6 +73,10 @@ final class AuditEndpoints {
     }
 
     List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<AuditEndpoints>> declarations() {
         return List.of(
                 Endpoint.get("AuditSearch", "/audit", "Searches the audit logs of all peers, the newest entry first")
                         .tag(TAG)
@@ -81,7 +86,7 @@ final class AuditEndpoints {
                                 ApiSchema.INTEGER.with("default", 50).with("minimum", 0),
                                 "The most entries to show; 0 for all"))
                         .response(Documents.lines(AuditEntry.class))
-                        .command(EndpointCommand.of("audit")
+                        .command(EndpointCommand.of("audit ls").alias("audit").example("{} --since 1h", "shows the last hour").example("{} --user alice --action unpin", "shows what alice has unpinned")
                                 .column("TIME", "time")
                                 .column("PEER", "peername")
                                 .column("USER", "user")
@@ -91,7 +96,7 @@ final class AuditEndpoints {
                                 .column("TARGET", "target")
                                 .column("RESULT", "result")
                                 .column("MESSAGE", "message"))
-                        .json(call -> search(call, call.integer("limit"))),
+                        .jsonOf((self, call) -> self.search(call, call.integer("limit"))),
                 Endpoint.get(
                                 "AuditExport",
                                 "/audit/export",
@@ -99,22 +104,22 @@ final class AuditEndpoints {
                         .tag(TAG)
                         .parameters(FILTERS)
                         .response(Documents.lines(AuditExportLine.class))
-                        .command(EndpointCommand.of("audit export").shownAs("{entry}"))
-                        .json(call -> export(search(call, 0))),
+                        .command(EndpointCommand.of("audit export").example("{} --since 24h", "prints the entries of the last day").shownAs("{entry}"))
+                        .jsonOf((self, call) -> export(self.search(call, 0))),
                 Endpoint.get(
                                 "AuditStatus",
                                 "/audit/status",
                                 "Shows what each peer records, the size of its audit log and the dropped entries")
                         .tag(TAG)
                         .response(Documents.lines(AuditStatus.class))
-                        .command(EndpointCommand.of("audit status")
+                        .command(EndpointCommand.of("audit status").example("{}", "shows whether a peer has dropped entries")
                                 .column("PEER", "peername")
                                 .column("RECORDING", "recording")
                                 .column("ENTRIES", "entries")
                                 .column("SIZE", "bytes:size")
                                 .column("DROPPED", "dropped")
                                 .column("ERROR", "error"))
-                        .json(call -> status()));
+                        .jsonOf((self, call) -> self.status()));
     }
 
     private ClusterAudit search(EndpointCall call, long limit) {

@@ -32,6 +32,7 @@ import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -68,48 +69,43 @@ public final class KeyringEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<KeyringEndpoints>> declarations() {
         return List.of(
                 Endpoint.get("SecretList", "/secret", "Shows the fingerprints of the cluster secrets on each peer")
                         .tag(TAG)
                         .response(Documents.lines(SecretFingerprints.class))
-                        .command(EndpointCommand.of("secret ls")
+                        .command(EndpointCommand.of("secrets ls").alias("secret ls").example("{}", "shows how far a rotation has come")
                                 .column("PEER", "peername")
                                 .column("CURRENT", "current")
                                 .column("NEXT", "next")
                                 .column("PREVIOUS", "previous")
                                 .column("NOTE", "note"))
-                        .json(call -> rotation(List.of()).status().entrySet().stream()
-                                .map(peer -> row(peer.getKey(), peer.getValue()))
+                        .jsonOf((self, call) -> self.rotation(List.of()).status().entrySet().stream()
+                                .map(peer -> self.row(peer.getKey(), peer.getValue()))
                                 .toList()),
-                step(
-                        "SecretAdd",
-                        "add",
-                        "Generates a new cluster secret, which all peers then also accept",
-                        Rotation::add),
-                step(
-                        "SecretSwitch",
-                        "switch",
-                        "Makes all peers dial with the new cluster secret",
-                        Rotation::switchOver),
-                step(
-                        "SecretRemove",
-                        "remove",
-                        "Makes all peers accept only the secret that they dial with",
-                        Rotation::remove));
+                step(Endpoint.post("SecretAdd", "/secret/add", "Generates a new cluster secret, which all peers then also accept"),
+                        EndpointCommand.of("secrets create").alias("secret add").example("{}", "begins a rotation"), Rotation::add),
+                step(Endpoint.post("SecretSwitch", "/secret/switch", "Makes all peers dial with the new cluster secret"),
+                        EndpointCommand.of("secrets switch").alias("secret switch").example("{}", "follows \"secrets create\""), Rotation::switchOver),
+                step(Endpoint.post("SecretRemove", "/secret/remove", "Makes all peers accept only the secret that they dial with"),
+                        EndpointCommand.of("secrets rm").alias("secret remove").example("{}", "ends a rotation, or cancels it before the switch"), Rotation::remove));
     }
 
-    private Endpoint step(
-            String name, String word, String summary, BiFunction<Rotation, ClusterSecrets, String> action) {
+    private static Declaration<KeyringEndpoints> step(
+            Endpoint.Builder endpoint, EndpointCommand command, BiFunction<Rotation, ClusterSecrets, String> action) {
         Parameter exclude = Parameter.query(
                 "exclude",
                 ApiSchema.arrayOf(ApiSchema.PEER),
                 "A peer to leave out, by name or ID; it keeps its secret");
-        return Endpoint.post(name, "/secret/" + word, summary)
+        return endpoint
                 .tag(TAG)
                 .parameters(exclude)
                 .response(Documents.json(CommandResult.class))
-                .command(EndpointCommand.of("secret " + word).shownAs("{message}"))
-                .json(call -> new CommandResult(run(call.texts(exclude.name()), action)));
+                .command(command.describedAs("A rotation has three steps: \"secrets create\", \"secrets switch\" and \"secrets rm\". The members stay connected throughout.").shownAs("{message}"))
+                .jsonOf((self, call) -> new CommandResult(self.run(call.texts(exclude.name()), action)));
     }
 
     private synchronized String run(List<String> excluded, BiFunction<Rotation, ClusterSecrets, String> action) {

@@ -38,6 +38,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Users;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -146,6 +147,10 @@ public final class OidcComponent implements Authenticator, EndpointProvider, Pro
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<OidcComponent>> declarations() {
         ApiSchema text = ApiSchema.STRING;
         return List.of(
                 open(Endpoint.get(
@@ -153,12 +158,12 @@ public final class OidcComponent implements Authenticator, EndpointProvider, Pro
                                 "/oidc",
                                 "Names the OpenID Connect issuers, and says whether the console can sign in with them"))
                         .response(Documents.json(OidcIssuer.class))
-                        .json(call -> issuers.describe()),
+                        .jsonOf((self, call) -> self.issuers.describe()),
                 open(Endpoint.post("OidcAuthorize", "/oidc/authorize", "Begins the console's sign-in with the issuer"))
                         .request(Payload.json(
                                 ApiSchema.OBJECT.field("redirect_uri", text).optionalField("name", text)))
                         .response(Documents.json(OidcAuthorization.class))
-                        .json(call -> signIn(call, ConsoleSignIn::begin)),
+                        .jsonOf((self, call) -> self.signIn(call, ConsoleSignIn::begin)),
                 open(Endpoint.post(
                                 "OidcToken",
                                 "/oidc/token",
@@ -170,7 +175,7 @@ public final class OidcComponent implements Authenticator, EndpointProvider, Pro
                                 .optionalField("redirect_uri", text)
                                 .optionalField("refresh_token", text)))
                         .response(Documents.json(OidcSession.class))
-                        .json(call -> signIn(call, ConsoleSignIn::exchange)));
+                        .jsonOf((self, call) -> self.signIn(call, ConsoleSignIn::exchange)));
     }
 
     private static Endpoint.Builder open(Endpoint.Builder endpoint) {

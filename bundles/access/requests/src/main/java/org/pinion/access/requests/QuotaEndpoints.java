@@ -28,6 +28,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Users;
 import org.pinion.spi.config.ByteSize;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -47,7 +48,7 @@ final class QuotaEndpoints implements EndpointProvider {
     /** Its simple name is that of the limits in this package. */
     private static final Class<org.pinion.json.model.requests.Quota> QUOTA = org.pinion.json.model.requests.Quota.class;
 
-    private static final Parameter USER = Parameter.path("user", "A user's name, or * for the default quota");
+    private static final Parameter USER = Parameter.path("user", ApiSchema.USER, "A user's name, or * for the default quota");
 
     private final RequestServices services;
     private final RequestChanges changes;
@@ -63,22 +64,26 @@ final class QuotaEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<QuotaEndpoints>> declarations() {
         return List.of(
                 Endpoint.get("Quotas", "/quotas", "Lists the quotas and the usage of users; a user sees only their own")
                         .tag(TAG)
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Documents.lines(QUOTA))
-                        .command(EndpointCommand.of("quota ls").shownAs("{message}"))
-                        .json(this::list),
+                        .command(EndpointCommand.of("quotas ls").alias("quota ls").example("{}", "shows how much each user has pinned").shownAs("{message}"))
+                        .jsonOf(QuotaEndpoints::list),
                 Endpoint.get("Quota", "/quotas/{user}", "Shows the quota and the usage of a user")
                         .tag(TAG)
                         .permission(Permission.READ)
                         .callerScoped()
                         .parameters(USER)
                         .response(Documents.json(QUOTA))
-                        .command(EndpointCommand.of("quota show", "user").shownAs("{message}"))
-                        .json(call -> current(readable(call, call.text("user")))),
+                        .command(EndpointCommand.of("quotas show", "user").alias("quota show").example("{} alice", "shows the limits and the usage of alice").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.current(readable(call, call.text("user")))),
                 Endpoint.post("SetQuota", "/quotas/{user}", "Sets limits for a user, or the default limits")
                         .tag(TAG)
                         .parameters(
@@ -87,8 +92,8 @@ final class QuotaEndpoints implements EndpointProvider {
                                 limit("pins", "The number of the user's pins"),
                                 limit("unfinished", "The number of the user's pins without a complete copy"))
                         .response(Documents.json(QUOTA))
-                        .command(EndpointCommand.of("quota set", "user").shownAs("{message}"))
-                        .json(this::set),
+                        .command(EndpointCommand.of("quotas set", "user").alias("quota set").example("{} --bytes 50GB --pins 10000 alice", "limits alice").example("{} --bytes 10GB '*'", "sets the default for all users").shownAs("{message}"))
+                        .jsonOf(QuotaEndpoints::set),
                 Endpoint.delete(
                                 "RemoveQuota",
                                 "/quotas/{user}",
@@ -96,8 +101,8 @@ final class QuotaEndpoints implements EndpointProvider {
                         .tag(TAG)
                         .parameters(USER)
                         .response(Documents.json(QUOTA))
-                        .command(EndpointCommand.of("quota rm", "user").shownAs("{message}"))
-                        .json(this::remove),
+                        .command(EndpointCommand.of("quotas rm", "user").alias("quota rm").example("{} alice", "applies the default limits to alice again").shownAs("{message}"))
+                        .jsonOf(QuotaEndpoints::remove),
                 Endpoint.get(
                                 "Requests",
                                 "/requests",
@@ -107,26 +112,26 @@ final class QuotaEndpoints implements EndpointProvider {
                         .callerScoped()
                         .parameters(
                                 Parameter.query(
-                                        "user", ApiSchema.STRING, "Whose requests to list; by default your own"),
+                                        "user", ApiSchema.USER, "Whose requests to list; by default your own"),
                                 Parameter.query("cid", ApiSchema.CID, "List who has requested this CID"))
                         .response(Documents.lines(UserRequest.class))
-                        .command(EndpointCommand.of("requests ls")
+                        .command(EndpointCommand.of("requests ls").example("{} --user alice", "lists what alice has pinned")
                                 .column("ID", "id")
                                 .column("USER", "user")
                                 .column("CID", "cid")
                                 .column("STATE", "state")
                                 .column("NAME", "name"))
-                        .json(this::requests),
+                        .jsonOf(QuotaEndpoints::requests),
                 Endpoint.delete(
                                 "EndRequests",
                                 "/requests/{user}",
                                 "Ends all pin requests of a user, which unpins what nobody else wants")
                         .tag(TAG)
                         .permission(Permission.WRITE)
-                        .parameters(Parameter.path("user", "A user's name"))
+                        .parameters(Parameter.path("user", ApiSchema.USER, "A user's name"))
                         .response(Documents.json(EndedRequests.class))
-                        .command(EndpointCommand.of("requests rm", "user").shownAs("{message}"))
-                        .json(this::end));
+                        .command(EndpointCommand.of("requests rm", "user").example("{} alice", "unpins everything that only alice wants").shownAs("{message}"))
+                        .jsonOf(QuotaEndpoints::end));
     }
 
     private static Parameter limit(String name, String description) {

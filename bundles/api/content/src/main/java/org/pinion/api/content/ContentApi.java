@@ -13,6 +13,7 @@
  */
 package org.pinion.api.content;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -88,18 +90,21 @@ public final class ContentApi implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Stream.concat(Declaration.bind(ResolveEndpoints.declarations(), resolving).stream(), Declaration.bind(declarations(), this).stream()).toList();
+    }
+
+    static List<Declaration<ContentApi>> declarations() {
         Parameter filename = Parameter.query("filename", ApiSchema.STRING, "The name of the download");
         Parameter after = Parameter.query("after", ApiSchema.STRING, "Begin behind the entry of this name");
         return List.of(
-                resolving.content(),
-                resolving.peer(),
+                
                 endpoint("ContentStat", "stat", "Describes a file or a directory")
                         .parameters(Parameter.query(
                                 "sniff",
                                 ApiSchema.BOOLEAN.with("default", true),
                                 "Whether to report a file's media type, which may need its first bytes"))
                         .response(Documents.json(ContentStat.class))
-                        .json(this::stat),
+                        .jsonOf(ContentApi::stat),
                 endpoint("ContentList", "ls", "Lists a directory")
                         .parameters(
                                 after,
@@ -108,27 +113,27 @@ public final class ContentApi implements EndpointProvider {
                                         ApiSchema.INTEGER.with("minimum", 0),
                                         "The greatest number of entries; 0 for all"))
                         .response(Documents.lines(ContentEntry.class))
-                        .json(this::list),
+                        .jsonOf(ContentApi::list),
                 endpoint("ContentCat", "cat", "Reads a file, or a range of it")
                         .parameters(
                                 Parameter.query("download", ApiSchema.BOOLEAN, "Send the file as an attachment"),
                                 filename,
                                 Parameter.header("Range", "One range of bytes, such as bytes=0-1023"))
                         .response(new Payload(InertResponses.BINARY, ApiSchema.BINARY))
-                        .raw(download(InertResponses::file)),
+                        .completedBy((self, builder) -> builder.raw(self.download(InertResponses::file))),
                 endpoint("ContentTar", "tar", "Downloads a file or a directory as a tar archive")
                         .parameters(filename)
                         .response(new Payload(InertResponses.TAR, ApiSchema.BINARY))
-                        .raw(download((exchange, read) -> InertResponses.tar(
-                                exchange, read, executors.clock().instant().getEpochSecond()))),
+                        .completedBy((self, builder) -> builder.raw(self.download((exchange, read) -> InertResponses.tar(
+                                exchange, read, self.executors.clock().instant().getEpochSecond())))),
                 endpoint("ContentTree", "tree", "Reads a page of a directory tree with its small files")
                         .parameters(after)
                         .response(new Payload(InertResponses.BINARY, ApiSchema.BINARY))
-                        .raw(download((exchange, read) -> InertResponses.tree(exchange, read, executors::nanoTime))),
+                        .completedBy((self, builder) -> builder.raw(self.download((exchange, read) -> InertResponses.tree(exchange, read, self.executors::nanoTime)))),
                 endpoint("ContentCar", "car", "Downloads all blocks of a DAG as a CAR")
                         .parameters(filename)
                         .response(new Payload(CarArchive.MEDIA_TYPE, ApiSchema.BINARY))
-                        .raw(download(InertResponses::car)));
+                        .completedBy((self, builder) -> builder.raw(self.download(InertResponses::car))));
     }
 
     private static Endpoint.Builder endpoint(String name, String segment, String summary) {

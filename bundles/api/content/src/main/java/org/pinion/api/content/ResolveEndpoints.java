@@ -13,12 +13,14 @@
  */
 package org.pinion.api.content;
 
+import java.util.List;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.content.ResolvedContent;
 import org.pinion.json.model.content.ResolvedPeer;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.Parameter;
@@ -33,7 +35,11 @@ record ResolveEndpoints(ContentResolver resolver, ContentNames names) {
                     "A CID, an IPFS path, a URL, or the name of a pin or a site, and optionally a path below it")
             .asRequired();
 
-    Endpoint content() {
+    static List<Declaration<ResolveEndpoints>> declarations() {
+return List.of(content(), peer());
+}
+
+private static Declaration<ResolveEndpoints> content() {
         return endpoint("ResolveContent", "content", "Resolves a reference to content")
                 .parameters(
                         PATH,
@@ -42,15 +48,15 @@ record ResolveEndpoints(ContentResolver resolver, ContentNames names) {
                                 ApiSchema.BOOLEAN,
                                 "Follow the path, and return /ipfs/ with the CID at its end"))
                 .response(Documents.json(ResolvedContent.class))
-                .json(this::resolve);
+                .jsonOf(ResolveEndpoints::resolve);
     }
 
-    Endpoint peer() {
+    private static Declaration<ResolveEndpoints> peer() {
         return endpoint("ResolvePeer", "peer", "Resolves the name of a peer")
                 .parameters(Parameter.query("peer", ApiSchema.PEER, "The name or ID of a peer")
                         .asRequired())
                 .response(Documents.json(ResolvedPeer.class))
-                .json(call -> new ResolvedPeer(PeerId.parse(call.text("peer"))));
+                .jsonOf((self, call) -> new ResolvedPeer(PeerId.parse(call.text("peer"))));
     }
 
     private static Endpoint.Builder endpoint(String name, String segment, String summary) {

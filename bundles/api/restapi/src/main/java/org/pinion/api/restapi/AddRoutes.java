@@ -39,6 +39,7 @@ import org.pinion.spi.adder.MergingAdder;
 import org.pinion.spi.adder.PartSource;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -103,7 +104,7 @@ final class AddRoutes {
         this.executors = executors;
     }
 
-    List<Endpoint> endpoints() {
+    static List<Declaration<AddRoutes>> declarations() {
         return List.of(Endpoint.post("Add", "/add", "Adds and pins files, directories or a CAR file")
                 .tag(Tags.REFERENCE)
                 .permission(Permission.ADD)
@@ -113,7 +114,7 @@ final class AddRoutes {
                 .parameters(MergeParameters.ALL)
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Payload.lines(Schemas.ADDED_OUTPUT))
-                .raw(this::limited));
+                .rawOf(AddRoutes::limited));
     }
 
     /** Slow clients must not take all threads of the API. */

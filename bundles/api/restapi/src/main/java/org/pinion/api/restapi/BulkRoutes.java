@@ -27,6 +27,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -71,7 +72,7 @@ final class BulkRoutes {
         this.executors = executors;
     }
 
-    List<Endpoint> endpoints() {
+    static List<Declaration<BulkRoutes>> declarations() {
         return List.of(
                 Endpoint.post("BulkPin", "/bulk/pin", "Pins a list of CIDs in text, CSV or JSON")
                         .tag(Tags.PINION)
@@ -86,7 +87,7 @@ final class BulkRoutes {
                         .parameters(CommonParameters.PIN_OPTIONS)
                         .request(Payload.lines(Schemas.BULK_ITEM))
                         .response(Payload.lines(Schemas.BULK_RESULT))
-                        .raw(exchange -> change(exchange, true)),
+                        .rawOf((self, exchange) -> self.change(exchange, true)),
                 Endpoint.post("BulkUnpin", "/bulk/unpin", "Unpins a list of CIDs in text, CSV or JSON")
                         .tag(Tags.PINION)
                         .permission(Permission.WRITE)
@@ -94,7 +95,7 @@ final class BulkRoutes {
                         .parameters(LIST_PARAMETERS)
                         .request(Payload.lines(Schemas.BULK_ITEM))
                         .response(Payload.lines(Schemas.BULK_RESULT))
-                        .raw(exchange -> change(exchange, false)),
+                        .rawOf((self, exchange) -> self.change(exchange, false)),
                 Endpoint.get("BulkExport", "/bulk/export", "Exports pins as CSV")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
@@ -106,7 +107,7 @@ final class BulkRoutes {
                                 ApiSchema.BOOLEAN,
                                 "Sends each row as a JSON string, so that the stream can end with an end record"))
                         .response(new Payload("text/csv", ApiSchema.STRING))
-                        .raw(this::export));
+                        .rawOf(BulkRoutes::export));
     }
 
     private CompletionStage<Void> change(Exchange exchange, boolean pinning) throws IOException {

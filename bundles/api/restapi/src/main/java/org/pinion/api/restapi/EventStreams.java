@@ -28,6 +28,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.PinView;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -70,8 +71,8 @@ final class EventStreams implements AutoCloseable {
         this.lane = executors.lane("api.restapi.events", MAX_QUEUED);
     }
 
-    Endpoint endpoint() {
-        return Endpoint.get("Events", "/events", "Streams the events of this peer")
+    static List<Declaration<EventStreams>> declarations() {
+        return List.of(Endpoint.get("Events", "/events", "Streams the events of this peer")
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
                 .callerScoped()
@@ -80,7 +81,7 @@ final class EventStreams implements AutoCloseable {
                         Parameter.query("after", ApiSchema.STRING, "Last-Event-ID for clients that cannot set headers"),
                         Parameter.header("Last-Event-ID", "The ID of the last event that was received"))
                 .response(new Payload("text/event-stream", ApiSchema.STRING))
-                .raw(this::stream);
+                .rawOf(EventStreams::stream));
     }
 
     private CompletionStage<Void> stream(Exchange exchange) {

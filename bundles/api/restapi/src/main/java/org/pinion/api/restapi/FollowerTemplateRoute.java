@@ -18,6 +18,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.FollowerTemplate;
 import org.pinion.spi.config.FollowerTemplates;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
@@ -34,8 +35,8 @@ final class FollowerTemplateRoute {
         this.templates = parts.of(FollowerTemplates.class);
     }
 
-    Endpoint endpoint() {
-        return Endpoint.post(
+    static List<Declaration<FollowerTemplateRoute>> declarations() {
+        return List.of(Endpoint.post(
                         "FollowerTemplate",
                         "/config/follower-template",
                         "Returns the service.json for followers, which contains the cluster secret")
@@ -43,7 +44,7 @@ final class FollowerTemplateRoute {
                 .permission(Permission.ADMIN)
                 .sensitive()
                 .response(Payload.json(Schemas.FOLLOWER_TEMPLATE))
-                .raw(this::handle);
+                .rawOf(FollowerTemplateRoute::handle));
     }
 
     private CompletionStage<Void> handle(Exchange exchange) {

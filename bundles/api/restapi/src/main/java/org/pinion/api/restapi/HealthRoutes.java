@@ -32,6 +32,7 @@ import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -66,14 +67,14 @@ final class HealthRoutes {
         identity = parts.of(Secrets.class);
     }
 
-    List<Endpoint> endpoints() {
+    static List<Declaration<HealthRoutes>> declarations() {
         return List.of(
                 Endpoint.post("RepoGC", "/ipfs/gc", "Runs garbage collection on the IPFS nodes")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.ADMIN)
                         .parameters(CommonParameters.LOCAL)
                         .response(Payload.json(Schemas.GLOBAL_REPO_GC))
-                        .raw(this::collect),
+                        .rawOf(HealthRoutes::collect),
                 Endpoint.get(
                                 "ConnectionGraph",
                                 "/health/graph",
@@ -81,17 +82,17 @@ final class HealthRoutes {
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .response(Payload.json(Schemas.CONNECT_GRAPH))
-                        .raw(exchange -> Replies.later(exchange, peers.call(all -> all.graph()), JsonRecords::graph)),
+                        .rawOf((self, exchange) -> Replies.later(exchange, self.peers.call(all -> all.graph()), JsonRecords::graph)),
                 Endpoint.get("Alerts", "/health/alerts", "Lists the latest alerts, newest first")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .response(Payload.json(ApiSchema.arrayOf(Schemas.ALERT)))
-                        .raw(this::alerts),
+                        .rawOf(HealthRoutes::alerts),
                 Endpoint.get("Bandwidth", "/health/bandwidth", "Returns the traffic of the cluster network by protocol")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .response(Payload.json(Schemas.BANDWIDTH_BY_PROTOCOL))
-                        .raw(this::bandwidth),
+                        .rawOf(HealthRoutes::bandwidth),
                 Endpoint.get(
                                 "Components",
                                 "/health/components",
@@ -99,28 +100,28 @@ final class HealthRoutes {
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
                         .response(Payload.json(Schemas.READINESS))
-                        .raw(this::components),
+                        .rawOf(HealthRoutes::components),
                 Endpoint.get("HealthOfCluster", "/health/cluster", "Lists current and resolved problems of all peers")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
                         .response(Payload.json(Schemas.CLUSTER_HEALTH))
-                        .raw(this::cluster),
+                        .rawOf(HealthRoutes::cluster),
                 Endpoint.get("Raft", "/health/raft", "Returns the Raft leader and each member's lag; 404 with CRDT")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
                         .response(Payload.json(Schemas.QUORUM))
-                        .raw(this::raft),
+                        .rawOf(HealthRoutes::raft),
                 Endpoint.get("Metrics", "/monitor/metrics/{name}", "Lists every peer's current value of a metric")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .parameters(Parameter.path("name", "The name of the metric"))
                         .response(Payload.json(ApiSchema.arrayOf(Schemas.METRIC)))
-                        .raw(this::metrics),
+                        .rawOf(HealthRoutes::metrics),
                 Endpoint.get("MetricNames", "/monitor/metrics", "Lists the names of the metrics")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .response(Payload.json(ApiSchema.arrayOf(ApiSchema.STRING)))
-                        .raw(this::names),
+                        .rawOf(HealthRoutes::names),
                 Endpoint.post("GetToken", "/token", "Issues a bearer token for the caller")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
@@ -130,16 +131,16 @@ final class HealthRoutes {
                                 ApiSchema.STRING,
                                 "Its lifetime, such as 1h30m; unlimited by default (Pinion)"))
                         .response(Payload.json(Schemas.TOKEN))
-                        .raw(this::token),
+                        .rawOf(HealthRoutes::token),
                 Endpoint.get("Ready", "/health/ready", "Readiness probe: 200 when the peer is ready, else 503")
                         .tag(Tags.PINION)
                         .permission(Permission.NONE)
                         .response(Payload.json(Schemas.READY))
-                        .raw(this::ready),
+                        .rawOf(HealthRoutes::ready),
                 Endpoint.get("Health", "/health", "Liveness probe: 204 while the peer serves requests")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.NONE)
-                        .raw((NonBlockingHandler) Replies::empty));
+                        .completedBy((self, builder) -> builder.raw((NonBlockingHandler) Replies::empty)));
     }
 
     /** A token for who asks; with a lifetime of our own parameter's, else as long as the password. */

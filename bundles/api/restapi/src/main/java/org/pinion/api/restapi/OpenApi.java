@@ -13,6 +13,7 @@
  */
 package org.pinion.api.restapi;
 
+import org.pinion.spi.endpoint.EndpointRegistry;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -44,13 +46,13 @@ final class OpenApi {
 
     private OpenApi() {}
 
-    static Endpoint endpoint(Supplier<List<Endpoint>> endpoints) {
-        return Endpoint.get("OpenApi", "/openapi.json", "Describes this API in OpenAPI 3.1")
+    static List<Declaration<EndpointRegistry>> declarations() {
+        return List.of(Endpoint.get("OpenApi", "/openapi.json", "Describes this API in OpenAPI 3.1")
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
                 .callerScoped()
                 .response(Payload.json(ApiSchema.OBJECT))
-                .json(call -> new OpenApi().document(endpoints.get()));
+                .jsonOf((registry, call) -> new OpenApi().document(registry.endpoints())));
     }
 
     private Map<String, Object> document(List<Endpoint> endpoints) {

@@ -110,21 +110,21 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         this.events = new EventStreams(parts, executors);
         StatusRoutes statuses = new StatusRoutes(parts, pins, executors);
         // Pinion's own endpoints come first, because the end of the list decides between IPFS Cluster's 404 and 405.
-        List<Endpoint> all = new ArrayList<>(statuses.syncs());
-        all.addAll(new BulkRoutes(parts, pins, executors).endpoints());
-        all.addAll(new StateRoutes(parts, executors).endpoints());
-        all.add(new FollowerTemplateRoute(parts).endpoint());
+        List<Endpoint> all = new ArrayList<>(Declaration.bind(StatusRoutes.syncs(), statuses));
+        all.addAll(Declaration.bind(BulkRoutes.declarations(), new BulkRoutes(parts, pins, executors)));
+        all.addAll(Declaration.bind(StateRoutes.declarations(), new StateRoutes(parts, executors)));
+        all.addAll(Declaration.bind(FollowerTemplateRoute.declarations(), new FollowerTemplateRoute(parts)));
         all.add(WhoAmI.endpoint());
-        all.add(events.endpoint());
-        all.add(OpenApi.endpoint(this::endpoints));
+        all.addAll(Declaration.bind(EventStreams.declarations(), events));
+        all.addAll(Declaration.bind(OpenApi.declarations(), this));
         all.addAll(Declaration.bind(CommandList.declarations(), this));
         // These are in IPFS Cluster's order, which also keeps "recover" from being read as a CID.
-        all.addAll(new PeerRoutes(parts, executors).endpoints());
-        all.addAll(new AddRoutes(parts, executors).endpoints());
-        all.addAll(pins.allocations());
-        all.addAll(statuses.endpoints());
-        all.addAll(pins.changes());
-        all.addAll(new HealthRoutes(parts).endpoints());
+        all.addAll(Declaration.bind(PeerRoutes.declarations(), new PeerRoutes(parts, executors)));
+        all.addAll(Declaration.bind(AddRoutes.declarations(), new AddRoutes(parts, executors)));
+        all.addAll(Declaration.bind(PinRoutes.allocations(), pins));
+        all.addAll(Declaration.bind(StatusRoutes.statuses(), statuses));
+        all.addAll(Declaration.bind(PinRoutes.changes(), pins));
+        all.addAll(Declaration.bind(HealthRoutes.declarations(), new HealthRoutes(parts)));
         this.builtIn = List.copyOf(all);
         this.current = snapshot(0, new EndpointTable(builtIn, List.of()), List.of());
         this.registration = context.registerService(EndpointRegistry.class, this, revisionProperty());

@@ -26,6 +26,7 @@ import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -54,28 +55,28 @@ final class PeerRoutes {
         this.executors = executors;
     }
 
-    List<Endpoint> endpoints() {
+    static List<Declaration<PeerRoutes>> declarations() {
         return List.of(
                 Endpoint.get("ID", "/id", "Returns the identity of this peer")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Payload.json(Schemas.PEER))
-                        .raw(exchange -> Replies.later(exchange, peers.call(all -> all.id()), JsonRecords::peer)),
+                        .rawOf((self, exchange) -> Replies.later(exchange, self.peers.call(all -> all.id()), JsonRecords::peer)),
                 Endpoint.get("Version", "/version", "Returns the version of this peer")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Payload.json(Schemas.VERSION))
-                        .raw(exchange ->
+                        .rawOf((self, exchange) ->
                                 Replies.document(exchange, 200, out -> JsonRecords.version(out, Versions.FULL))),
                 Endpoint.get("Peers", "/peers", "Lists the peers of the cluster")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Payload.lines(Schemas.PEER))
-                        .raw(exchange ->
-                                Replies.lines(executors, exchange, peers.get().list(), JsonRecords::peer)),
+                        .rawOf((self, exchange) ->
+                                Replies.lines(self.executors, exchange, self.peers.get().list(), JsonRecords::peer)),
                 Endpoint.get(
                                 "SettingDifferences",
                                 "/config/diff/{peer}",
@@ -84,13 +85,13 @@ final class PeerRoutes {
                         .permission(Permission.ADMIN)
                         .parameters(Parameter.path("peer", ApiSchema.PEER, "The name or ID of a peer"))
                         .response(Payload.json(ApiSchema.arrayOf(Schemas.SETTING_DIFFERENCE)))
-                        .raw(this::compare),
+                        .rawOf(PeerRoutes::compare),
                 Endpoint.post("PeerAdd", "/peers", "Adds a peer to the cluster")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.ADMIN)
                         .request(Payload.json(Schemas.PEER_ADD))
                         .response(Payload.json(Schemas.PEER))
-                        .raw(this::add),
+                        .rawOf(PeerRoutes::add),
                 Endpoint.delete("PeerRemove", "/peers/{peer}", "Moves a peer's pins to other peers, then removes it")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.ADMIN)
@@ -105,7 +106,7 @@ final class PeerRoutes {
                                         ApiSchema.BOOLEAN,
                                         "Reports progress about once a second instead of status 204 (Pinion)"))
                         .response(Payload.lines(Schemas.REMOVAL_PROGRESS))
-                        .raw(this::remove));
+                        .rawOf(PeerRoutes::remove));
     }
 
     private CompletionStage<Void> add(Exchange exchange) throws IOException {

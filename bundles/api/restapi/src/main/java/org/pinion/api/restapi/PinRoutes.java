@@ -13,6 +13,7 @@
  */
 package org.pinion.api.restapi;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,7 @@ import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -89,7 +91,11 @@ final class PinRoutes implements AutoCloseable {
         dispatcher.close();
     }
 
-    List<Endpoint> allocations() {
+    static List<Declaration<PinRoutes>> declarations() {
+        return Stream.concat(allocations().stream(), changes().stream()).toList();
+    }
+
+    static List<Declaration<PinRoutes>> allocations() {
         return List.of(
                 Endpoint.get("Allocations", "/allocations", "Lists the pin set, ordered by CID")
                         .tag(Tags.REFERENCE)
@@ -103,14 +109,14 @@ final class PinRoutes implements AutoCloseable {
                         .parameters(SearchParameters.ALL)
                         .parameters(SizeLookup.PARAMETER)
                         .response(Payload.lines(Schemas.PIN))
-                        .raw(this::list),
+                        .rawOf(PinRoutes::list),
                 Endpoint.get("Allocation", "/allocations/{hash}", "Returns one pin of the pin set")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()
                         .parameters(CommonParameters.HASH, SizeLookup.PARAMETER)
                         .response(Payload.json(Schemas.PIN))
-                        .raw(this::one),
+                        .rawOf(PinRoutes::one),
                 Endpoint.get(
                                 "UnderReplicated",
                                 "/health/under-replicated",
@@ -121,11 +127,11 @@ final class PinRoutes implements AutoCloseable {
                         .parameters(CommonParameters.LISTING)
                         .parameters(SearchParameters.SEARCH, SizeLookup.PARAMETER)
                         .response(Payload.lines(Schemas.PIN))
-                        .raw(this::underReplicated));
+                        .rawOf(PinRoutes::underReplicated));
     }
 
-    List<Endpoint> changes() {
-        List<Endpoint> endpoints = new ArrayList<>();
+    static List<Declaration<PinRoutes>> changes() {
+        List<Declaration<PinRoutes>> endpoints = new ArrayList<>();
         endpoints.add(Endpoint.post("Pin", "/pins/{hash}", "Pins a CID")
                 .tag(Tags.REFERENCE)
                 .permission(Permission.ADD)
@@ -135,7 +141,7 @@ final class PinRoutes implements AutoCloseable {
                 .parameters(MergeParameters.ALL)
                 .parameters(MergeParameters.EDIT)
                 .response(Payload.json(Schemas.PIN))
-                .raw(dispatcher));
+                .completedBy((self, builder) -> builder.raw(self.dispatcher)));
         Parameter rest = Parameter.path("path", "A CID or name, optionally followed by a path below it");
         for (String space : List.of("ipfs", "ipns", "ipld")) {
             String path = "/pins/" + space + "/{path...}";
@@ -147,14 +153,14 @@ final class PinRoutes implements AutoCloseable {
                     .parameters(CommonParameters.PIN_OPTIONS)
                     .parameters(MergeParameters.ALL)
                     .response(Payload.json(Schemas.PIN))
-                    .raw(exchange -> pinPath(exchange, space)));
+                    .rawOf((self, exchange) -> self.pinPath(exchange, space)));
             endpoints.add(Endpoint.delete("UnpinPath", path, "Resolves a path and unpins its CID")
                     .tag(Tags.REFERENCE)
                     .permission(Permission.WRITE)
                     .callerScoped()
                     .parameters(rest)
                     .response(Payload.json(Schemas.PIN))
-                    .raw(exchange -> unpinPath(exchange, space)));
+                    .rawOf((self, exchange) -> self.unpinPath(exchange, space)));
         }
         endpoints.add(Endpoint.delete("Unpin", "/pins/{hash}", "Unpins a CID and returns the removed pin")
                 .tag(Tags.REFERENCE)
@@ -162,7 +168,7 @@ final class PinRoutes implements AutoCloseable {
                 .callerScoped()
                 .parameters(CommonParameters.HASH)
                 .response(Payload.json(Schemas.PIN))
-                .raw(this::unpin));
+                .rawOf(PinRoutes::unpin));
         return endpoints;
     }
 

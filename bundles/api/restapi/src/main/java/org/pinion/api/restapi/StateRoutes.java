@@ -22,6 +22,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.consensus.History;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -51,13 +52,13 @@ final class StateRoutes {
         this.executors = executors;
     }
 
-    List<Endpoint> endpoints() {
+    static List<Declaration<StateRoutes>> declarations() {
         return List.of(
                 Endpoint.get("StateExport", "/state", "Exports a consistent snapshot of the pin set")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
                         .response(Payload.lines(Schemas.PIN))
-                        .raw(this::export),
+                        .rawOf(StateRoutes::export),
                 Endpoint.post("StateImport", "/state", "Imports pins; the last line of the response is the result")
                         .tag(Tags.PINION)
                         .permission(Permission.ADMIN)
@@ -71,7 +72,7 @@ final class StateRoutes {
                                 Parameter.query(DRY_RUN, ApiSchema.BOOLEAN, "Only counts what would change"))
                         .request(Payload.lines(Schemas.PIN))
                         .response(Payload.lines(Schemas.IMPORTED))
-                        .raw(this::importPins),
+                        .rawOf(StateRoutes::importPins),
                 Endpoint.post(
                                 "StateCompact",
                                 "/state/compact",
@@ -83,7 +84,7 @@ final class StateRoutes {
                                 Parameter.query(
                                         FORCE, ApiSchema.BOOLEAN, "Prunes also history that other peers may need"))
                         .response(Payload.json(Schemas.COMPACTED))
-                        .raw(this::compact));
+                        .rawOf(StateRoutes::compact));
     }
 
     /** In the present shapes, whoever asks: the text is there to be read again. */

@@ -13,6 +13,7 @@
  */
 package org.pinion.api.restapi;
 
+import java.util.stream.Stream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,6 +41,7 @@ import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
@@ -76,8 +78,12 @@ final class StatusRoutes {
         this.executors = executors;
     }
 
+    static List<Declaration<StatusRoutes>> declarations() {
+        return Stream.concat(syncs().stream(), statuses().stream()).toList();
+    }
+
     /** Routes of the 0.11 era, accepted in both shapes: what this peer remembers is compared with its IPFS node first. */
-    List<Endpoint> syncs() {
+    static List<Declaration<StatusRoutes>> syncs() {
         return List.of(
                 Endpoint.post(
                                 "SyncAll",
@@ -87,7 +93,7 @@ final class StatusRoutes {
                         .permission(Permission.WRITE)
                         .parameters(CommonParameters.LOCAL)
                         .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
-                        .raw(this::syncAll),
+                        .rawOf(StatusRoutes::syncAll),
                 Endpoint.post(
                                 "Sync",
                                 "/pins/{hash}/sync",
@@ -98,10 +104,10 @@ final class StatusRoutes {
                                 Parameter.path("hash", ApiSchema.CID, "The CID or name of a pin"),
                                 CommonParameters.LOCAL)
                         .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
-                        .raw(this::sync));
+                        .rawOf(StatusRoutes::sync));
     }
 
-    List<Endpoint> endpoints() {
+    static List<Declaration<StatusRoutes>> statuses() {
         return List.of(
                 Endpoint.get("StatusAll", "/pins", "Lists the status of pins on all peers")
                         .tag(Tags.REFERENCE)
@@ -121,21 +127,21 @@ final class StatusRoutes {
                         .parameters(SearchParameters.ALL)
                         .parameters(SizeLookup.PARAMETER)
                         .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
-                        .raw(this::all),
+                        .rawOf(StatusRoutes::all),
                 Endpoint.post("Recover", "/pins/{hash}/recover", "Retries a failed pin or unpin")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.WRITE)
                         .callerScoped()
                         .parameters(CommonParameters.HASH, CommonParameters.LOCAL)
                         .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
-                        .raw(this::recover),
+                        .rawOf(StatusRoutes::recover),
                 Endpoint.post("RecoverAll", "/pins/recover", "Retries all failed pins and unpins and lists them")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.WRITE)
                         .callerScoped()
                         .parameters(CommonParameters.LOCAL)
                         .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
-                        .raw(this::recoverAll),
+                        .rawOf(StatusRoutes::recoverAll),
                 Endpoint.get("Status", "/pins/{hash}", "Returns the status of one CID")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
@@ -147,7 +153,7 @@ final class StatusRoutes {
                                         ApiSchema.BOOLEAN,
                                         "For a pin that is allocated everywhere, shows offline members as cluster_error instead of remote (Pinion)"))
                         .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
-                        .raw(this::one));
+                        .rawOf(StatusRoutes::one));
     }
 
     private CompletionStage<Void> all(Exchange exchange) {

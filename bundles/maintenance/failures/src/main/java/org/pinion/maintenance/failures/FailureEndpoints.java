@@ -30,6 +30,7 @@ import org.pinion.maintenance.failures.SurveyedPin.PeerFailure;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -58,6 +59,10 @@ final class FailureEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<FailureEndpoints>> declarations() {
         ApiSchema limit = ApiSchema.INTEGER.with("minimum", 0).with("default", 0);
         return List.of(
                 Endpoint.get("FailedPins", "/failed", "Lists the pins that have failed on some peer")
@@ -65,15 +70,15 @@ final class FailureEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .parameters(REASON, Parameter.query("limit", limit, "The most pins to list; 0 lists all"))
                         .response(Documents.lines(FailedPin.class))
-                        .command(EndpointCommand.of("failed").shownAs("{message}"))
-                        .json(this::list),
+                        .command(EndpointCommand.of("failures ls").alias("failed").example("{}", "lists the failed pins with their reasons").example("{} --reason deadline", "lists those that are no longer retried").shownAs("{message}"))
+                        .jsonOf(FailureEndpoints::list),
                 Endpoint.post("RetryFailedPins", "/failed/retry", "Retries one failed pin, or all of them")
                         .tag("maintenance")
                         .permission(Permission.WRITE)
                         .parameters(CID, REASON)
                         .response(Documents.lines(FailedPinOutcome.class))
-                        .command(EndpointCommand.of("failed retry", "cid").shownAs("{message}"))
-                        .json(call -> apply(call, "retried", actions::retry)),
+                        .command(EndpointCommand.of("failures retry", "cid").alias("failed retry").example("{}", "retries all failed pins").example("{} photos", "retries the pin named photos").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.apply(call, "retried", self.actions::retry)),
                 Endpoint.post("DropFailedPins", "/failed/drop", "Unpins failed pins of which no peer has a copy")
                         .tag("maintenance")
                         .permission(Permission.WRITE)
@@ -86,8 +91,8 @@ final class FailureEndpoints implements EndpointProvider {
                                         ApiSchema.BOOLEAN,
                                         "Also drop pins that have a copy, or may have one; this deletes those copies"))
                         .response(Documents.lines(FailedPinOutcome.class))
-                        .command(EndpointCommand.of("failed drop", "cid").shownAs("{message}"))
-                        .json(this::drop));
+                        .command(EndpointCommand.of("failures rm", "cid").alias("failed drop").example("{} photos", "unpins the failed pin named photos").example("{} --reason deadline", "unpins those that are no longer retried").shownAs("{message}"))
+                        .jsonOf(FailureEndpoints::drop));
     }
 
     private Cursor<FailedPin> list(EndpointCall call) {

@@ -33,6 +33,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -74,9 +75,13 @@ final class PlacementEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<PlacementEndpoints>> declarations() {
         ApiSchema factor =
                 ApiSchema.INTEGER.with("default", 0).with("minimum", -1).with("maximum", 1_000_000);
-        ApiSchema terms = ApiSchema.arrayOf(TEXT);
+        ApiSchema terms = ApiSchema.arrayOf(TEXT.with("format", "placement-term"));
         ApiSchema limit =
                 ApiSchema.INTEGER.with("default", 1000).with("minimum", 1).with("maximum", 10_000);
         return List.of(
@@ -94,13 +99,13 @@ final class PlacementEndpoints implements EndpointProvider {
                                 Parameter.query(Rules.EXCLUDE, terms, "No peers with TAG=VALUE or peer=NAME"),
                                 Parameter.query(Rules.SPREAD, TEXT, "The tag to spread the copies over"))
                         .response(Documents.json(PlacementExplanation.class))
-                        .command(EndpointCommand.of("explain", "cid").shownAs("{message}"))
-                        .json(this::explain),
+                        .command(EndpointCommand.of("explain", "cid").example("{} photos", "explains where the pin named photos is").example("{} --replication 2 --spread region photos", "shows where other rules would put it").shownAs("{message}"))
+                        .jsonOf(PlacementEndpoints::explain),
                 Endpoint.get("Placement", "/placement", "Shows the default placement rules and the tags of all peers")
                         .permission(Permission.READ)
                         .response(Documents.json(PlacementOverview.class))
-                        .command(EndpointCommand.of("placement").shownAs("{message}"))
-                        .json(call -> overview()),
+                        .command(EndpointCommand.of("placement status").alias("placement").example("{}", "shows the tags that rules can use").shownAs("{message}"))
+                        .jsonOf((self, call) -> self.overview()),
                 Endpoint.get(
                                 "PlacementViolations",
                                 "/placement/violations",
@@ -110,11 +115,11 @@ final class PlacementEndpoints implements EndpointProvider {
                                 Parameter.query("limit", limit, "The most pins to list"),
                                 Parameter.query("after", TEXT, "The last CID of the previous page"))
                         .response(Documents.lines(PlacementViolation.class))
-                        .command(EndpointCommand.of("placement violations")
+                        .command(EndpointCommand.of("placement violations").example("{} --limit 20", "lists the first 20")
                                 .column("CID", "cid")
                                 .column("KIND", "kind")
                                 .column("REASON", "reason"))
-                        .json(this::violations));
+                        .jsonOf(PlacementEndpoints::violations));
     }
 
     private PlacementExplanation explain(EndpointCall call) {

@@ -26,6 +26,7 @@ import org.pinion.maintenance.rebalance.run.RebalanceService;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -55,6 +56,10 @@ final class RebalanceEndpoints implements AutoCloseable {
     }
 
     List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<RebalanceEndpoints>> declarations() {
         return List.of(
                 Endpoint.post("StartRebalance", "/rebalance", "Moves copies until the peers are equally full")
                         .tag("maintenance")
@@ -65,20 +70,20 @@ final class RebalanceEndpoints implements AutoCloseable {
                                 LISTED_MOVES)
                         .response(() -> Payload.lines(ApiSchema.oneOf(
                                 Documents.schema(RebalanceStatus.class), Documents.schema(RebalancePlan.class))))
-                        .command(command("rebalance"))
-                        .json(this::start),
+                        .command(command("rebalance start").alias("rebalance").example("{} --plan", "shows what would move").example("{} --wait", "moves the copies, for example after a peer has joined"))
+                        .jsonOf(RebalanceEndpoints::start),
                 Endpoint.get("RebalancePlan", "/rebalance/plan", "Shows what a rebalance would move")
                         .tag("maintenance")
                         .permission(Permission.READ)
                         .parameters(LISTED_MOVES)
                         .response(Documents.json(RebalancePlan.class))
-                        .json(this::plan),
+                        .jsonOf(RebalanceEndpoints::plan),
                 Endpoint.get("RebalanceStatus", "/rebalance", "Shows the state and progress of the latest rebalance")
                         .tag("maintenance")
                         .permission(Permission.READ)
                         .response(Documents.json(RebalanceStatus.class))
-                        .command(command("rebalance status"))
-                        .json(call -> documents.status(service.status())),
+                        .command(command("rebalance status").example("{}", "shows how much is left to move"))
+                        .jsonOf((self, call) -> self.documents.status(self.service.status())),
                 Endpoint.get(
                                 "WaitForRebalance",
                                 "/rebalance/wait",
@@ -86,13 +91,13 @@ final class RebalanceEndpoints implements AutoCloseable {
                         .tag("maintenance")
                         .permission(Permission.READ)
                         .response(Documents.lines(RebalanceStatus.class))
-                        .command(command("rebalance wait"))
-                        .json(call -> watch(service::status)),
+                        .command(command("rebalance wait").example("{}", "shows the progress; interrupting it does not stop the rebalance"))
+                        .jsonOf((self, call) -> self.watch(self.service::status)),
                 Endpoint.delete("StopRebalance", "/rebalance", "Stops the rebalance; moves in flight are completed")
                         .tag("maintenance")
                         .response(Documents.json(RebalanceStatus.class))
-                        .command(command("rebalance stop"))
-                        .json(call -> documents.status(service.stop())));
+                        .command(command("rebalance stop").example("{}", "starts no more moves"))
+                        .jsonOf((self, call) -> self.documents.status(self.service.stop())));
     }
 
     private static EndpointCommand command(String words) {

@@ -38,6 +38,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -62,50 +63,36 @@ final class ScrubEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
-        return List.of(
-                declare(
-                                Endpoint.get(
-                                        "ScrubStatus", "/scrub", "Shows the progress and the findings of the scrub"),
-                                "status",
-                                PEER)
-                        .permission(Permission.READ)
-                        .response(Documents.lines(ScrubStatus.class))
-                        .json(call -> statuses(call, "status", ScrubTexts::status)),
-                declare(
-                                Endpoint.post("ScrubStart", "/scrub/start", "Starts a scrub, or resumes a paused one"),
-                                "start",
-                                PEER)
-                        .response(Documents.lines(ScrubStatus.class))
-                        .json(call -> control(call, "start")),
-                declare(Endpoint.post("ScrubPause", "/scrub/pause", "Pauses the scrub for 24 hours"), "pause", PEER)
-                        .response(Documents.lines(ScrubStatus.class))
-                        .json(call -> control(call, "pause")),
-                declare(
-                                Endpoint.get(
-                                        "ScrubCopies",
-                                        "/scrub/copies/{cid}",
-                                        "Shows when each copy of a pin was last verified"),
-                                "copies",
-                                Parameter.path("cid", ApiSchema.CID, "The CID or name of the pin"))
-                        .permission(Permission.READ)
-                        .response(Documents.lines(ScrubbedCopy.class))
-                        .json(this::copies),
-                declare(
-                                Endpoint.get(
-                                        "ScrubDamage",
-                                        "/scrub/damage",
-                                        "Lists the damaged blocks that the scrub could not repair"),
-                                "damage",
-                                PEER)
-                        .permission(Permission.READ)
-                        .response(Documents.lines(DamagedBlock.class))
-                        .json(this::damage));
+        return Declaration.bind(declarations(), this);
     }
 
-    private static Endpoint.Builder declare(Endpoint.Builder endpoint, String word, Parameter argument) {
-        return endpoint.tag("maintenance")
-                .parameters(argument)
-                .command(EndpointCommand.of("scrub " + word, argument.name()).shownAs("{message}"));
+    static List<Declaration<ScrubEndpoints>> declarations() {
+        return List.of(
+                Endpoint.get(
+                                        "ScrubStatus", "/scrub", "Shows the progress and the findings of the scrub").tag("maintenance").parameters(PEER).command(EndpointCommand.of("scrub status", "peer").example("{}", "shows whether a peer has found damage").shownAs("{message}"))
+                        .permission(Permission.READ)
+                        .response(Documents.lines(ScrubStatus.class))
+                        .jsonOf((self, call) -> self.statuses(call, "status", ScrubTexts::status)),
+                Endpoint.post("ScrubStart", "/scrub/start", "Starts a scrub, or resumes a paused one").tag("maintenance").parameters(PEER).command(EndpointCommand.of("scrub start", "peer").example("{} peer1", "verifies the blocks of peer1 now").shownAs("{message}"))
+                        .response(Documents.lines(ScrubStatus.class))
+                        .jsonOf((self, call) -> self.control(call, "start")),
+                Endpoint.post("ScrubPause", "/scrub/pause", "Pauses the scrub for 24 hours").tag("maintenance").parameters(PEER).command(EndpointCommand.of("scrub pause", "peer").example("{}", "pauses the scrub on all peers").shownAs("{message}"))
+                        .response(Documents.lines(ScrubStatus.class))
+                        .jsonOf((self, call) -> self.control(call, "pause")),
+                Endpoint.get(
+                                        "ScrubCopies",
+                                        "/scrub/copies/{cid}",
+                                        "Shows when each copy of a pin was last verified").tag("maintenance").parameters(Parameter.path("cid", ApiSchema.CID, "The CID or name of the pin")).command(EndpointCommand.of("scrub copies", "cid").example("{} photos", "shows the copies of the pin named photos").shownAs("{message}"))
+                        .permission(Permission.READ)
+                        .response(Documents.lines(ScrubbedCopy.class))
+                        .jsonOf(ScrubEndpoints::copies),
+                Endpoint.get(
+                                        "ScrubDamage",
+                                        "/scrub/damage",
+                                        "Lists the damaged blocks that the scrub could not repair").tag("maintenance").parameters(PEER).command(EndpointCommand.of("scrub damage", "peer").example("{}", "lists the blocks with the reasons").shownAs("{message}"))
+                        .permission(Permission.READ)
+                        .response(Documents.lines(DamagedBlock.class))
+                        .jsonOf(ScrubEndpoints::damage));
     }
 
     /** Shows every peer's result, and then fails if some peer did not do it. */

@@ -30,6 +30,7 @@ import org.pinion.json.model.sizes.TotalUsage;
 import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -53,12 +54,16 @@ final class UsageEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<UsageEndpoints>> declarations() {
         ApiSchema limit = INTEGER.with("default", 100).with("minimum", 1).with("maximum", 10_000);
         return List.of(
                 Endpoint.get("Usage", "/usage", "Lists the pins, capacity and fill of each peer")
                         .permission(Permission.READ)
                         .response(Documents.lines(PeerUsage.class))
-                        .command(EndpointCommand.of("usage")
+                        .command(EndpointCommand.of("usage ls").alias("usage").example("{}", "shows how full each peer is")
                                 .column("PEER", "peername")
                                 .column("ONLINE", "online")
                                 .column("PINS", "pins")
@@ -69,12 +74,12 @@ final class UsageEndpoints implements EndpointProvider {
                                 .column("RESERVED", "reserved:size")
                                 .column("AVAILABLE", "available:size")
                                 .column("FILL%", "fill_percent"))
-                        .json(call -> peers()),
+                        .jsonOf((self, call) -> self.peers()),
                 Endpoint.get("UsageTotal", "/usage/total", "Returns the total size of the pin set")
                         .permission(Permission.READ)
                         .response(Documents.json(TotalUsage.class))
-                        .command(withSums(EndpointCommand.of("usage total")))
-                        .json(call -> total()),
+                        .command(withSums(EndpointCommand.of("usage total").example("{}", "shows the size of one copy and of all replicas")))
+                        .jsonOf((self, call) -> self.total()),
                 Endpoint.get(
                                 "UsageByMetadata",
                                 "/usage/metadata/{key}",
@@ -87,8 +92,8 @@ final class UsageEndpoints implements EndpointProvider {
                                         limit,
                                         "How many of the largest values to list; the others share one row"))
                         .response(Documents.lines(MetadataUsage.class))
-                        .command(withSums(EndpointCommand.of("usage by", "key").column("VALUE", "label")))
-                        .json(call -> byMetadata(call.text("key"), (int) call.integer("limit"))));
+                        .command(withSums(EndpointCommand.of("usage by", "key").example("{} project", "sums the pins by their metadata key \"project\"").column("VALUE", "label")))
+                        .jsonOf((self, call) -> self.byMetadata(call.text("key"), (int) call.integer("limit"))));
     }
 
     private static EndpointCommand withSums(EndpointCommand command) {

@@ -30,6 +30,7 @@ import org.pinion.json.model.keyring.RecoverySecret;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -99,6 +100,10 @@ public final class SealingComponent {
     }
 
     private List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<SealingComponent>> declarations() {
         return List.of(Endpoint.post(
                         "SecretRecovery",
                         "/secret/recovery",
@@ -106,8 +111,8 @@ public final class SealingComponent {
                 .tag("Cluster secret")
                 .sensitive()
                 .response(Documents.json(RecoverySecret.class))
-                .command(EndpointCommand.of("secret recovery").shownAs("{secret}"))
-                .json(call -> keyrings.get().recoverySecret()));
+                .command(EndpointCommand.of("secrets recovery").alias("secret recovery").example("{}", "prints the secret; store it apart from the backups").shownAs("{secret}"))
+                .jsonOf((self, call) -> self.keyrings.get().recoverySecret()));
     }
 
     private void secretsAdded() {

@@ -22,6 +22,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.gc.PeerGcStatus;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -55,10 +56,14 @@ public final class GcEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<GcEndpoints>> declarations() {
         return List.of(Endpoint.get("GcStatus", "/gc/status", "Shows the garbage collection of each peer's IPFS node")
                 .permission(Permission.READ)
                 .response(Documents.array(PeerGcStatus.class))
-                .command(EndpointCommand.of("gc status")
+                .command(EndpointCommand.of("gc status").example("{}", "shows when each node last freed space")
                         .column("PEER", "peername")
                         .column("STATE", "state")
                         .column("USED", "used_bytes:size")
@@ -68,7 +73,7 @@ public final class GcEndpoints implements EndpointProvider {
                         .column("LAST RUN", "last.finished")
                         .column("FREED", "last.removed_bytes:size")
                         .column("NOTE", "message"))
-                .json(call -> status()));
+                .jsonOf((self, call) -> self.status()));
     }
 
     /** One row for each member, sorted by name. */
