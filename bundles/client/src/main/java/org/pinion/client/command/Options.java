@@ -13,6 +13,7 @@
  */
 package org.pinion.client.command;
 
+import java.util.IdentityHashMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Options {
     private final Map<String, Option> known = new HashMap<>();
-    private final Map<Option, List<String>> given = new HashMap<>();
+    /** By identity, because the first hash code of a record makes the JVM generate dozens of classes. */
+    private final IdentityHashMap<Option, List<String>> given = new IdentityHashMap<>();
+
     private final List<String> arguments = new ArrayList<>();
     private final UsageErrors errors;
 

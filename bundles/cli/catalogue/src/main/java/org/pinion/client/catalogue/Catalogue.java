@@ -15,21 +15,13 @@ package org.pinion.client.catalogue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that every program has. Any thread. */
 public final class Catalogue {
-    private static final Map<String, String> GROUPS = Map.of(
-            "peers", "List and remove peers; \"peers invite\" adds one",
-            "pin", "Pin, unpin and list items of the shared pin set",
-            "name", "Manage published names; \"name ls\", \"name history\" and \"name rm\" come from the peer",
-            "state", "Export, import and compact the pin set",
-            "import", "Take over the pins of a Kubo node or a pinning service",
-            "config", "Show and change the settings of the whole cluster",
-            "health", "Show the health of the cluster",
-            "ipfs", "Maintain the IPFS nodes of the peers");
+    private static final Set<String> GROUPS = Set.of("peers", "pin", "names", "name", "state", "import", "config", "health", "ipfs");
     /** First words, in the order of the help. */
     private static final List<String> FIRST = List.of(
             "id",
@@ -40,7 +32,7 @@ public final class Catalogue {
             "get",
             "pin",
             "publish",
-            "name",
+            "names",
             "status",
             "recover",
             "sync",
@@ -61,7 +53,7 @@ public final class Catalogue {
 
     /** What the commands of a group are for; null for words that are no group. */
     public static @Nullable String group(String name) {
-        return GROUPS.get(name);
+        return GROUPS.contains(name) ? Topics.summary(current(name)) : null;
     }
 
     /** All commands, in the order of the help. */
@@ -71,8 +63,9 @@ public final class Catalogue {
         return all;
     }
 
-    /** The commands with that first word. Only their class is loaded: a run needs one command, and is over soon. */
-    public static List<Command<CommandRun>> beginningWith(String first) {
+    /** The commands whose path or alias has that first word. Only their class is loaded, because a run needs one command. */
+    public static List<Command<CommandRun>> beginningWith(String word) {
+        String first = current(word);
         List<Command<CommandRun>> some = switch (first) {
             case "id", "version", "peers", "follower-template" -> PeerCommands.all();
             case "config" ->
@@ -84,7 +77,7 @@ public final class Catalogue {
             case "import" -> ImportCommands.all();
             case "health", "ipfs" -> HealthCommands.all();
             case "publish" -> List.of(PublishCommand.command());
-            case "name" -> NameCommands.all();
+            case "names" -> NameCommands.all();
             case "add" -> List.of(AddCommand.command());
             case "ls", "cat", "get" -> ContentCommands.all();
             default -> List.of();
@@ -96,5 +89,9 @@ public final class Catalogue {
             }
         }
         return found;
+    }
+
+    private static String current(String first) {
+        return first.equals("name") ? "names" : first;
     }
 }

@@ -13,6 +13,7 @@
  */
 package org.pinion.client.catalogue;
 
+import java.util.ArrayList;
 import java.io.IOException;
 import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -29,6 +30,7 @@ import org.pinion.client.command.Option;
  * @param examples the first one is the most usual
  * @param options its options, without those that a program gives to all its commands
  * @param action what it does
+ * @param aliases other spellings of the whole path, which the help and the completion leave out
  */
 public record Command<C extends CommandRun>(
         String path,
@@ -37,12 +39,19 @@ public record Command<C extends CommandRun>(
         String description,
         List<Example> examples,
         List<Option> options,
-        Action<C> action) {
+        Action<C> action,
+        List<String> aliases) {
     /** Copies the lists. */
     public Command {
         arguments = List.copyOf(arguments);
         examples = List.copyOf(examples);
         options = List.copyOf(options);
+        aliases = List.copyOf(aliases);
+    }
+
+    /** A command without aliases. */
+    public Command(String path, List<Argument> arguments, String summary, String description, List<Example> examples, List<Option> options, Action<C> action) {
+        this(path, arguments, summary, description, examples, options, action, List.of());
     }
 
     /**
@@ -131,5 +140,19 @@ public record Command<C extends CommandRun>(
     /** The last word. */
     public String name() {
         return path.substring(path.lastIndexOf(' ') + 1);
+    }
+
+    /** The path, followed by the aliases. */
+    public List<String> spellings() {
+        List<String> all = new ArrayList<>(aliases);
+        all.add(0, path);
+        return all;
+    }
+
+    /** What follows the path in a line of usage, such as {@code [options] <name>}. */
+    public String usage() {
+        StringBuilder usage = new StringBuilder("[options]");
+        arguments.forEach(argument -> usage.append(' ').append(argument.shown()));
+        return usage.toString();
     }
 }

@@ -13,6 +13,8 @@
  */
 package org.pinion.client.catalogue;
 
+import java.io.InputStream;
+import java.util.function.BiConsumer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,16 +74,27 @@ public record ContributedCommand(
      * @throws ApiException if the request fails, its response is not JSON, or a declaration exceeds 64 KiB
      */
     public static List<ContributedCommand> fetch(ClusterClient client) {
-        List<ContributedCommand> all = new ArrayList<>();
-        try (JsonRows rows = new JsonRows(client.request("GET", "/commands"), true, MAX_DECLARATION_BYTES, () -> {})) {
-            for (int read = 0; read < MAX_COMMANDS && rows.next(); read++) {
-                parse(rows.row()).filter(command -> !command.isShadowed()).ifPresent(all::add);
-            }
+        try {
+            return read(client.request("GET", "/commands"));
         } catch (IOException e) {
             throw JsonRows.unusable("/commands", e);
         } catch (ApiException e) {
             if (e.code() != 404 && e.code() != 405) {
                 throw e;
+            }
+            return List.of();
+        }
+    }
+
+    /** Reads an array or a sequence of declarations under the rules of {@link #fetch}, and closes the stream. */
+    public static List<ContributedCommand> read(InputStream json) throws IOException {
+        List<ContributedCommand> all = new ArrayList<>();
+        try (JsonRows rows = new JsonRows(json, true, MAX_DECLARATION_BYTES, () -> {})) {
+            for (int read = 0; read < MAX_COMMANDS && rows.next(); read++) {
+                // A peer repeats a command under each alias, for clients that do not read the field "aliases".
+                if (JsonRows.text(rows.row(), "alias_of").isEmpty()) {
+                    parse(rows.row()).filter(command -> !command.isShadowed()).ifPresent(all::add);
+                }
             }
         }
         return all;
@@ -94,7 +107,8 @@ public record ContributedCommand(
                             new EndpointCommand.Column(JsonRows.text(column, "title"), JsonRows.text(column, "field")))
                     .toList();
             EndpointCommand form = new EndpointCommand(
-                    JsonRows.text(json, "words"), texts(json, "arguments"), columns, JsonRows.text(json, "template"));
+                    JsonRows.text(json, "words"), texts(json, "arguments"), columns, JsonRows.text(json, "template"), JsonRows.text(json, "description"),
+ JsonRows.items(json, "examples").stream().map(example -> new EndpointCommand.Example(JsonRows.text(example, "line"), JsonRows.text(example, "remark"))).toList(), texts(json, "aliases"));
             return Optional.of(new ContributedCommand(
                     form,
                     JsonRows.text(json, "summary"),
@@ -142,11 +156,20 @@ public record ContributedCommand(
         }
         return words.equals(first)
                 || Catalogue.beginningWith(first).stream()
-                        .anyMatch(command -> command.path().equals(words));
+                        .anyMatch(command -> command.spellings().contains(words));
     }
 
     /** The runnable command, with its help and completion. Its texts contain no control characters. */
     public Command<ClientRun> toCommand() {
-        return new EndpointAction(this).command();
+        return toCommand((call, parameters) -> {});
+    }
+
+    /**
+     * As {@link #toCommand()}, for a peer that may have another declaration.
+     *
+     * @param beforeRequest gets the names of the optional parameters that a valid command line sends, and throws to send nothing
+     */
+    public Command<ClientRun> toCommand(BiConsumer<ClientRun, List<String>> beforeRequest) {
+        return new EndpointAction(this, beforeRequest).command();
     }
 }

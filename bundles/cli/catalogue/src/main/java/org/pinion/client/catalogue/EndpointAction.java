@@ -13,6 +13,7 @@
  */
 package org.pinion.client.catalogue;
 
+import java.util.function.BiConsumer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -39,11 +40,13 @@ final class EndpointAction implements Command.Action<ClientRun> {
     private static final int MAX_ROW_BYTES = 16 << 20;
 
     private final ContributedCommand declared;
+    private final BiConsumer<ClientRun, List<String>> beforeRequest;
     private final List<CommandParameter> arguments = new ArrayList<>();
     private final List<CommandParameter> options = new ArrayList<>();
 
-    EndpointAction(ContributedCommand declared) {
-        this.declared = declared;
+    EndpointAction(ContributedCommand declared, BiConsumer<ClientRun, List<String>> beforeRequest) {
+ this.declared = declared;
+ this.beforeRequest = beforeRequest;
         Map<String, CommandParameter> byName = new LinkedHashMap<>();
         declared.parameters().forEach(parameter -> byName.put(parameter.name(), new CommandParameter(parameter)));
         for (String name : declared.form().arguments()) {
@@ -58,21 +61,23 @@ final class EndpointAction implements Command.Action<ClientRun> {
 
     Command<ClientRun> command() {
         StringBuilder about = new StringBuilder();
+ declared.form().description().lines().forEach(line -> about.append(RowPrinter.line(line)).append('\n'));
         arguments.forEach(argument -> about.append(argument.name() + ": " + argument.description() + "\n"));
-        about.append("Contributed by a bundle of the peer. Calls " + declared.method() + " " + declared.path() + ".");
+        about.append("Calls " + declared.method() + " " + declared.path() + ".");
         return new Command<>(
                 declared.form().words(),
                 arguments.stream().map(CommandParameter::argument).toList(),
                 RowPrinter.line(declared.summary()),
                 about.toString(),
-                List.of(),
-                options.stream().map(CommandParameter::option).toList(),
-                this);
+ declared.form().examples().stream().map(example -> Command.Example.of(RowPrinter.line(example.line()), RowPrinter.line(example.remark()))).toList(),
+                options.stream().map(CommandParameter::option).toList(), this, declared.form().aliases());
     }
 
     @Override
     public void run(ClientRun call) {
-        String target = target(call);
+        Map<CommandParameter, List<String>> values = values(call);
+        String target = target(call, values);
+        beforeRequest.accept(call, values.entrySet().stream().filter(given -> !given.getValue().isEmpty() && !given.getKey().declared().required()).map(given -> given.getKey().name()).toList());
         // Flushing before each read shows the rows of a slow stream as they arrive.
         try (JsonRows rows =
                 new JsonRows(request(call, target), !call.encoding().isJson(), MAX_ROW_BYTES, call.output()::flush)) {
@@ -101,10 +106,10 @@ final class EndpointAction implements Command.Action<ClientRun> {
         return call.client().request(declared.method(), target);
     }
 
-    private String target(ClientRun call) {
+    private String target(ClientRun call, Map<CommandParameter, List<String>> values) {
         String path = declared.path();
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-        for (Map.Entry<CommandParameter, List<String>> given : values(call).entrySet()) {
+        for (Map.Entry<CommandParameter, List<String>> given : values.entrySet()) {
             CommandParameter parameter = given.getKey();
             String name = parameter.name();
             if (given.getValue().isEmpty() && parameter.declared().required()) {

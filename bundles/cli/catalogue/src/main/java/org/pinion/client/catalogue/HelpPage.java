@@ -13,6 +13,11 @@
  */
 package org.pinion.client.catalogue;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.pinion.client.command.HelpText;
@@ -27,6 +32,7 @@ import org.pinion.client.command.Option;
  */
 public record HelpPage(HelpText form, UnaryOperator<String> spelling, boolean outside) {
     private static final int MARGIN = 3;
+    private static final int SUMMARY_COLUMN = 22;
     private static final String REFERENCES =
             "Give content as a CID, an IPFS path, or an ipfs://, ipns:// or gateway URL. A Pinion peer also takes"
                     + " the name of a pin, or of a site for its live version. A path may follow each of them.";
@@ -37,9 +43,7 @@ public record HelpPage(HelpText form, UnaryOperator<String> spelling, boolean ou
      * @param options those of the program included
      */
     public String of(Command<?> command, List<Option> options) {
-        StringBuilder usage = new StringBuilder(" [options]");
-        command.arguments().forEach(argument -> usage.append(' ').append(argument.shown()));
-        StringBuilder out = new StringBuilder(head(command.path(), command.summary(), usage.toString()));
+        StringBuilder out = new StringBuilder(head(command.path(), command.summary(), " " + command.usage()));
         if (!command.description().isEmpty()) {
             out.append("\nDESCRIPTION:\n");
             boolean takesContent = command.arguments().stream().anyMatch(argument -> argument.source() == Source.CID);
@@ -49,17 +53,61 @@ public record HelpPage(HelpText form, UnaryOperator<String> spelling, boolean ou
         }
         out.append("\nOPTIONS:\n");
         options.forEach(option -> form.option(out, option));
-        List<Command.Example> examples = examples(command);
-        if (!examples.isEmpty()) {
-            out.append("\nEXAMPLES:\n");
-        }
-        for (Command.Example example : examples) {
-            out.append("   ")
-                    .append(example.with(spelling.apply(command.path())))
-                    .append('\n');
-            form.wrapped(out, "      " + example.remark(), 2 * MARGIN);
+        return out + examplesOf(List.of(command), Integer.MAX_VALUE);
+    }
+
+    /** The page of a group, with the first example of each member. */
+    public String group(String name, List<? extends Command<?>> members) {
+        StringBuilder out = new StringBuilder(head(name, groupSummary(name), " command [options] [arguments]"));
+        out.append("\nCOMMANDS:\n");
+        members.forEach(command -> listForm().row(out, command.name(), command.summary()));
+        return out + examplesOf(members, 1);
+    }
+
+    /** Names all these commands, in one section for each of the {@link Topics#tasks} and a last one for the others. */
+    public String byTask(List<? extends Command<?>> commands) {
+        Map<String, List<Command<?>>> groups = new LinkedHashMap<>();
+        commands.forEach(command -> groups.computeIfAbsent(command.group(), first -> new ArrayList<>()).add(command));
+        List<Topics.Task> tasks = new ArrayList<>(Topics.tasks());
+        tasks.add(new Topics.Task("Other", List.copyOf(groups.keySet())));
+        StringBuilder out = new StringBuilder();
+        for (Topics.Task task : tasks) {
+            if (task.words().stream().anyMatch(groups::containsKey)) {
+                out.append('\n').append(task.title().toUpperCase(Locale.ROOT)).append(" COMMANDS:\n");
+            }
+            for (String first : task.words()) {
+                List<Command<?>> members = groups.remove(first);
+                if (members != null) {
+                    listForm().row(out, first, describe(first, members));
+                }
+            }
         }
         return out.toString();
+    }
+
+    private static String describe(String first, List<Command<?>> members) {
+        List<String> verbs = members.stream().filter(command -> !command.path().equals(first)).map(Command::name).toList();
+        return verbs.isEmpty() ? members.get(0).summary() : groupSummary(first) + ": " + String.join(", ", verbs);
+    }
+
+    private static String groupSummary(String name) {
+        return Objects.requireNonNullElse(Topics.summary(name), "Subcommands");
+    }
+
+    /** The form of lists of commands, whose names are shorter than those of options. */
+    public HelpText listForm() {
+        return new HelpText(form.columns(), SUMMARY_COLUMN);
+    }
+
+    private String examplesOf(List<? extends Command<?>> commands, int maxEach) {
+        StringBuilder out = new StringBuilder();
+        for (Command<?> command : commands) {
+            examples(command).stream().limit(maxEach).forEach(example -> {
+                out.append("   ").append(example.with(spelling.apply(command.path()))).append('\n');
+                form.wrapped(out, "      " + example.remark(), 2 * MARGIN);
+            });
+        }
+        return out.isEmpty() ? "" : "\nEXAMPLES:\n" + out;
     }
 
     /** The examples that work here. */

@@ -27,28 +27,28 @@ import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.client.command.Option;
 import org.pinion.spi.datastore.DurableFiles;
 
-/** The commands of the group {@code name} that wait or use files. The peer contributes the others. */
+/** The commands of the group {@code names} that wait or use files. The peer contributes the others. */
 final class NameCommands {
     private static final int MAX_KEY_BYTES = 64 << 10;
 
     private NameCommands() {}
 
     static List<Command<CommandRun>> all() {
-        Argument name = Argument.one("name", Source.NONE);
+        Argument name = Argument.one("name", Source.SITE);
         Argument file = Argument.one("file", Source.FILE);
         return List.of(
                 new Command<>(
-                        "name rollback",
+                        "names rollback",
                         List.of(name, Argument.perhaps("version|cid", Source.CID)),
                         "Switch a name back to an earlier version",
-                        "Without a version it restores the previous one, and repeating it goes further back. \"name history\" lists the versions.",
+                        "Without a version it restores the previous one, and repeating it goes further back. \"names history\" lists the versions.",
                         List.of(
                                 Example.of("{} blog", "undoes the last publish"),
                                 Example.of("{} blog v2", "restores the second version")),
                         List.of(NameCalls.waitTimeout(), Option.flag("print the /ipns/ path only", "quiet", "q")),
-                        NameCommands::rollBack),
+                        NameCommands::rollBack, List.of("name rollback")),
                 new Command<>(
-                        "name import-key",
+                        "names import-key",
                         List.of(name, file),
                         "Give a name the key of an existing IPNS name",
                         "The file is one that \"ipfs key export\" writes, in either format. The name keeps the key's address, and continues above its sequence. Stop publishing with that key elsewhere.",
@@ -57,9 +57,9 @@ final class NameCommands {
                                 "0",
                                 "the last sequence that the key signed, in case the network lacks its record",
                                 "sequence")),
-                        NameCommands::importKey),
+                        NameCommands::importKey, List.of("name import-key")),
                 new Command<>(
-                        "name export-key",
+                        "names export-key",
                         List.of(name, file),
                         "Write the private key of a name to a new file",
                         "\"ipfs key import\" reads the file. Whoever has it can publish under the name's address.",
@@ -69,7 +69,7 @@ final class NameCommands {
                                 "libp2p-protobuf-cleartext or pem-pkcs8-cleartext",
                                 "format",
                                 "f")),
-                        NameCommands::exportKey));
+                        NameCommands::exportKey, List.of("name export-key")));
     }
 
     private static void rollBack(CommandRun call) {
@@ -107,7 +107,7 @@ final class NameCommands {
         long sequence = Long.parseLong(JsonRows.text(exported, "sequence"));
         name.print(
                 Map.of("path", path, "sequence", sequence),
-                "the key of " + path + " is in " + file + "\nto continue in Kubo, run \"name rm " + call.argument(0)
+                "the key of " + path + " is in " + file + "\nto continue in Kubo, run \"names rm " + call.argument(0)
                         + "\" here, and give \"ipfs name publish\" the option --sequence " + (sequence + 1) + "\n");
     }
 

@@ -1,0 +1,95 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import static java.util.Map.entry;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Arranges the first words of the shipped commands by task, for the help. Any thread. */
+public final class Topics {
+    /**
+     * A section of the help.
+     *
+     * @param title what its commands are about
+     * @param words the first words of its commands, in order
+     */
+    public record Task(String title, List<String> words) {
+        /** Copies the list. */
+        public Task {
+            words = List.copyOf(words);
+        }
+    }
+
+    private static final List<Task> TASKS = List.of(
+            task("Sign-in", "login logout contexts whoami"),
+            task("Cluster", "overview id peers invitations config secrets follower-template version"),
+            task("Content", "add ls cat get pin status trash import denylist"),
+            task("Publishing", "publish names follows"),
+            task("User", "users tokens quotas requests audit"),
+            task("Monitoring", "health usage jobs guards webhooks"),
+            task("Replication", "failures recover sync repair rebalance placement explain"),
+            task("Storage", "disks scrub gc ipfs state records"));
+
+    private static final Map<String, String> GROUPS = Map.ofEntries(
+            entry("audit", "Search the log of who did what"),
+            entry("config", "Show and change the settings of the whole cluster"),
+            entry("contexts", "Switch between the clusters that you are signed in to"),
+            entry("denylist", "Block content"),
+            entry("disks", "Manage the disks of one peer"),
+            entry("failures", "Handle the pins that have failed"),
+            entry("follows", "Keep the content of an IPNS name or DNSLink pinned"),
+            entry("gc", "Watch garbage collection"),
+            entry("guards", "Manage the checks that can refuse pins and reads"),
+            entry("health", "Show the health of the cluster"),
+            entry("import", "Take over the pins of a Kubo node or a pinning service"),
+            entry("invitations", "Manage the invitations that \"peers invite\" has created"),
+            entry("ipfs", "Maintain the IPFS nodes of the peers"),
+            entry("jobs", "Watch and pause background jobs"),
+            entry("names", "Manage published sites and their versions"),
+            entry("peers", "Add, list and remove peers"),
+            entry("pin", "Pin, unpin and list items of the shared pin set"),
+            entry("placement", "Check that copies follow their placement rules"),
+            entry("quotas", "Limit what each user stores"),
+            entry("rebalance", "Move copies to emptier peers"),
+            entry("records", "Inspect the replicated tables"),
+            entry("repair", "Watch and pause the replacement of lost copies"),
+            entry("requests", "Manage what each user has pinned"),
+            entry("scrub", "Verify the stored blocks"),
+            entry("secrets", "Rotate the cluster secret, and get the recovery secret"),
+            entry("state", "Export, import and compact the pin set"),
+            entry("tokens", "Manage the tokens with which users and programs sign in"),
+            entry("trash", "Restore what was unpinned"),
+            entry("usage", "Show what takes up space"),
+            entry("users", "Manage users"),
+            entry("webhooks", "Send events to other services"));
+
+    private Topics() {}
+
+    private static Task task(String title, String words) {
+        return new Task(title, List.of(words.split(" ", -1)));
+    }
+
+    /** The tasks, in the order of the help. */
+    public static List<Task> tasks() {
+        return TASKS;
+    }
+
+    /** What the commands of a shipped group are for; null for any other word. */
+    public static @Nullable String summary(String group) {
+        return GROUPS.get(group);
+    }
+}
