@@ -30,7 +30,7 @@ public final class RecoverySecrets {
 
     /** What an export says if it contains {@link #TABLE}. */
     public static final String REMINDER = "the records contain sealed keys; to restore them on new machines, keep the"
-            + " output of \"ipfs-cluster-ctl secret recovery\" apart from this export";
+            + " output of \"ipfs-cluster-ctl secrets recovery\" apart from this export";
 
     /** The environment variable with the recovery secrets. */
     public static final String VARIABLE = "CLUSTER_RECOVERY_SECRET";
@@ -53,7 +53,7 @@ public final class RecoverySecrets {
         if (!(file.isEmpty() && text.isEmpty()) && !text.matches("[0-9a-fA-F]{64}( [0-9a-fA-F]{64})*")) {
             throw new IllegalArgumentException(
                     (file.isEmpty() ? VARIABLE : file) + " must have the 64 hexadecimal digits"
-                            + " that \"ipfs-cluster-ctl secret recovery\" printed; nothing was changed");
+                            + " that \"ipfs-cluster-ctl secrets recovery\" printed; nothing was changed");
         }
         return text;
     }

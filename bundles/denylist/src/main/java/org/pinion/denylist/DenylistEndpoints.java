@@ -41,7 +41,7 @@ import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Part;
 
-/** The endpoints under {@code /denylist}, which are the commands {@code block ...}. All are for administrators. */
+/** The endpoints under {@code /denylist}, which are the commands {@code denylist ...}. All are for administrators. */
 final class DenylistEndpoints {
     private static final int MAX_RULE_CHARS = 2048;
     private static final int MAX_REASON_CHARS = 256;
@@ -138,7 +138,7 @@ final class DenylistEndpoints {
                 throw new ClusterException(
                         ErrorCode.NOT_FOUND,
                         "the cluster has no rule " + text
-                                + "; \"block ls\" lists its rules, and \"block check\" finds those in files");
+                                + "; \"denylist ls\" lists its rules, and \"denylist check\" finds those in files");
             }
         });
         return write(given, "removed the rule ", (text, rule) -> cluster.remove(rule));

@@ -115,7 +115,7 @@ final class InvitationStore {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     "this peer has " + MAX_OPEN + " open invitations, which is the limit; revoke one with"
-                            + " \"ipfs-cluster-ctl invitations revoke ID\"");
+                            + " \"ipfs-cluster-ctl invitations rm ID\"");
         }
         next.removeAll(used.subList(0, Math.max(0, used.size() - MAX_USED)));
         String id;

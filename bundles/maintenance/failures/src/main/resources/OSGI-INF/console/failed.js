@@ -57,7 +57,7 @@ export function failedTab({signal}) {
               warning: 'The pin is removed from the cluster, unless a peer has a complete copy.',
             })),
       }, 'No pin has failed.'),
-      pins.length === MAX_ROWS && note(`These are the first ${MAX_ROWS}; "ipfs-cluster-ctl failed" lists all.`),
+      pins.length === MAX_ROWS && note(`These are the first ${MAX_ROWS}; "ipfs-cluster-ctl failures ls" lists all.`),
       pins.length > 1 && actions(action('Retry all', {method: 'POST', path: 'failed/retry', done: 'The failed pins are being retried'})),
     ];
   })];

@@ -67,7 +67,7 @@ function followed(signal) {
     Versions: ({kept, keep}) => `${kept} of ${keep}`,
     Updated: ({updated}) => updated && ago(updated),
     Actions: ({name}) => forManagers(action('Unfollow', {method: 'DELETE', path: 'follows', query: {name}, subject: name, warning: 'Its versions are unpinned.'})),
-  }, ['No name is followed. Run ', h('code', null, 'ipfs-cluster-ctl pin follow /ipns/NAME'), '.'])]);
+  }, ['No name is followed. Run ', h('code', null, 'ipfs-cluster-ctl follows add /ipns/NAME'), '.'])]);
 }
 
 /**

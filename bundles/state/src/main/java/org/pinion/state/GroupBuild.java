@@ -60,7 +60,7 @@ final class GroupBuild {
         if (!isComplete()) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE,
-                    "this peer is still building its index by holder; \"ipfs-cluster-ctl jobs\" shows the progress of pins.index");
+                    "this peer is still building its index by holder; \"ipfs-cluster-ctl jobs ls\" shows the progress of pins.index");
         }
     }
 

@@ -171,7 +171,7 @@ final class WebhookEndpoints {
                 .map(reason ->
                         "Warning: the URL and the secret are not sealed in the records, because " + reason + ". ")
                 .orElse(
-                        "To restore the webhook from a backup, keep the output of \"ipfs-cluster-ctl secret recovery\". ");
+                        "To restore the webhook from a backup, keep the output of \"ipfs-cluster-ctl secrets recovery\". ");
         // The record's listeners may be notified after this response, and the caller's next pin must not be missed.
         webhooks.targetsChanged();
         return new NewWebhook(

@@ -71,7 +71,7 @@ class SealingJobTest {
 
     @Test
     void aNewRowRevealsNeitherTheUrlNorTheSecret() {
-        assertThat(add()).contains("secret recovery");
+        assertThat(add()).contains("secrets recovery");
 
         assertThat(row()).doesNotContain("hunter2", receiver.secret);
         assertThat(second.endpoints().list().get(0).url()).endsWith("hunter2");

@@ -149,7 +149,7 @@ final class UsedGuards implements GuardMemory {
         if (!remembered.containsKey(name) && !name.equals(QUOTA)) {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND,
-                    "no guard \"" + name + "\" is in use on this peer; \"ipfs-cluster-ctl guards\" lists them");
+                    "no guard \"" + name + "\" is in use on this peer; \"ipfs-cluster-ctl guards ls\" lists them");
         }
         Map<String, Set<Guard.Aspect>> next = new TreeMap<>(remembered);
         next.put(name, Set.of());

@@ -132,7 +132,7 @@ final class CrdtRemovals {
                 + (running ? "; stop its daemon now" : "")
                 + (secretAdmits
                         ? ". Its machine still has the cluster secret and could join under a new identity; if you do not control it, rotate"
-                                + " the secret, starting with \"ipfs-cluster-ctl secret add\""
+                                + " the secret, starting with \"ipfs-cluster-ctl secrets create\""
                         : "");
     }
 

@@ -122,7 +122,7 @@ final class JobHistory {
                 .map(since -> new Problem(
                         "job-failing",
                         "the job " + name + " keeps failing: " + lastError
-                                + "; it is retried, and \"ipfs-cluster-ctl jobs\" shows where",
+                                + "; it is retried, and \"ipfs-cluster-ctl jobs ls\" shows where",
                         since));
     }
 

@@ -37,7 +37,7 @@ public interface JobRun {
     /** The job's lane, on which an asynchronous step can continue. */
     Executor executor();
 
-    /** Sets the short text that {@code ipfs-cluster-ctl jobs} shows, such as "1200 of 5000 pins". It stays until it is replaced. */
+    /** Sets the short text that {@code ipfs-cluster-ctl jobs ls} shows, such as "1200 of 5000 pins". It stays until it is replaced. */
     void progress(String text);
 
     /**

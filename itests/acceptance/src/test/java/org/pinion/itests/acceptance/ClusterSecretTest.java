@@ -97,7 +97,7 @@ class ClusterSecretTest {
             awaitKeyrings(first, 3);
             String exclude = "--exclude=" + outsider.id();
 
-            assertThat(first.ctl("secret", "switch").out()).contains("secret add");
+            assertThat(first.ctl("secret", "switch").out()).contains("secrets create");
             assertThat(first.ctl("secret", "add").out()).contains("nothing was changed", "CLUSTER_SECRET", "--exclude");
             assertThat(stored(first).has("next_secret")).isFalse();
 

@@ -132,7 +132,7 @@ class RecoverySecretTest {
                 TestPeer c = machine("c", consensus)) {
             fill(a.start(), receiver.getAddress().getPort());
             String export = folder.resolve("pins.jsonl").toString();
-            assertThat(a.ctl("state", "export", "--file", export).err()).contains("secret recovery");
+            assertThat(a.ctl("state", "export", "--file", export).err()).contains("secrets recovery");
             String secret = a.ctl("secret", "recovery").expectSuccess();
             a.kill();
 

@@ -71,7 +71,7 @@ class NameKeysTest extends NamesFixture {
         awaitPings();
         assertThat(first.publish("one").get("hint"))
                 .asString()
-                .contains("secret recovery")
+                .contains("secrets recovery")
                 .doesNotContain("only key");
         assertThat(hasSecrets(second)).isTrue();
         assertThat(hasSecrets(third)).isFalse();

@@ -134,7 +134,7 @@ class PublishingTest extends NamesFixture {
     void aLiveVersionIsClaimedAndComesBackOnItsHolders() {
         first.publish("one", "replication-min=1", "replication-max=1", "holder=" + third.machine.id);
         first.publish("two");
-        assertThatThrownBy(() -> second.machine.operator().unpin(cid("two"))).hasMessageContaining("name rm blog");
+        assertThatThrownBy(() -> second.machine.operator().unpin(cid("two"))).hasMessageContaining("names rm blog");
         Pin live = second.machine.pin(cid("two")).orElseThrow();
         assertThat(live.allocations()).containsExactly(third.machine.id);
 

@@ -219,7 +219,7 @@ final class AuditJobs implements AutoCloseable {
             problems.add(new Problem(
                     "audit-entries-dropped",
                     count + " changes are missing from the audit log, because the disk was full or too slow;"
-                            + " \"audit --result dropped\" shows when",
+                            + " \"audit ls --result dropped\" shows when",
                     last));
         }
         return problems;

@@ -73,28 +73,28 @@ final class Rotation {
         String current = KeyringState.fingerprint(own.current());
         requireAll(state -> state.current().equals(current) && state.previous().isEmpty()
                 ? ""
-                : "it is in an earlier rotation; finish that with \"secret switch\" and \"secret remove\"");
+                : "it is in an earlier rotation; finish that with \"secrets switch\" and \"secrets rm\"");
         String secret = own.next().isEmpty() ? randomSecret() : own.next();
         // This peer stores it first, so that a repetition distributes the same secret.
         apply(List.of(self), new Request("add", secret, null, null));
         apply(participants, new Request("add", secret, null, null));
         return who() + " now also accept the secret " + KeyringState.fingerprint(secret)
-                + ". Next: ipfs-cluster-ctl secret switch";
+                + ". Next: ipfs-cluster-ctl secrets switch";
     }
 
     /** Makes every participant dial with the new secret. */
     String switchOver(ClusterSecrets own) {
         if (own.others().isEmpty()) {
-            throw refusal("this peer has no new secret to switch to; begin with \"ipfs-cluster-ctl secret add\"");
+            throw refusal("this peer has no new secret to switch to; begin with \"ipfs-cluster-ctl secrets create\"");
         }
         String target = KeyringState.fingerprint(own.next().isEmpty() ? own.current() : own.next());
         requireAll(state -> state.current().equals(target) || state.next().equals(target)
                 ? ""
-                : "it does not have the secret " + target + "; run \"secret add\" again");
+                : "it does not have the secret " + target + "; run \"secrets create\" again");
         apply(participants, new Request("switch", null, target, null));
         return who() + " now dial with the secret " + target
                 + " and still accept the old one. Give the new one, which is"
-                + " cluster.secret in service.json, to followers and excluded peers. Next: ipfs-cluster-ctl secret remove";
+                + " cluster.secret in service.json, to followers and excluded peers. Next: ipfs-cluster-ctl secrets rm";
     }
 
     /** Makes every participant accept only the secret that it dials with. Before a switch, this cancels the rotation. */
@@ -106,7 +106,7 @@ final class Rotation {
         requireAll(state -> state.current().equals(remaining)
                 ? ""
                 : "it dials with the secret " + state.current() + " and this peer with " + remaining
-                        + "; run \"secret switch\" again");
+                        + "; run \"secrets switch\" again");
         apply(participants, new Request("remove", null, remaining, participants));
         return (own.next().isEmpty() ? "" : "The rotation is cancelled, because the peers had not switched. ") + who()
                 + " accept only the secret " + remaining + ".";

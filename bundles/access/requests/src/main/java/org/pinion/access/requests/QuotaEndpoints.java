@@ -206,7 +206,7 @@ final class QuotaEndpoints implements EndpointProvider {
         String user = call.text("user");
         if (quotas.own(user).equals(Quota.INHERITED)) {
             throw new ClusterException(
-                    ErrorCode.NOT_FOUND, "no quota is set for " + user + "; \"quota ls\" lists the quotas");
+                    ErrorCode.NOT_FOUND, "no quota is set for " + user + "; \"quotas ls\" lists the quotas");
         }
         quotas.set(user, Quota.INHERITED);
         return line(user, quotas.usage(user));
@@ -248,7 +248,7 @@ final class QuotaEndpoints implements EndpointProvider {
                     .map(this::describe);
         }
         if (user.isEmpty()) {
-            throw new IllegalArgumentException("name a user or a CID; \"quota ls\" lists the users that have requests");
+            throw new IllegalArgumentException("name a user or a CID; \"quotas ls\" lists the users that have requests");
         }
         services.indexer().refresh();
         return services.rows().newestFirst(user, Long.MAX_VALUE).map(this::describe);

@@ -82,7 +82,7 @@ final class ContentNames {
                             ? e.getMessage() + "; it is not the name of a pin or a site either"
                             : ContentReferences.quote(text)
                                     + " begins with neither a CID nor the name of a pin or a site;"
-                                    + " \"pin ls\" and \"name ls\" list them",
+                                    + " \"pin ls\" and \"names ls\" list them",
                     e);
         }
     }

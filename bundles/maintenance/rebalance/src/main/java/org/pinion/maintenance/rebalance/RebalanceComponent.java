@@ -96,7 +96,7 @@ public final class RebalanceComponent {
             return List.of(new Problem(
                     "rebalance-incomplete",
                     "the rebalance ended early: " + status.reason()
-                            + "; remove the cause and run `rebalance` again, or dismiss this with `rebalance stop`",
+                            + "; remove the cause and run `rebalance start` again, or dismiss this with `rebalance stop`",
                     since));
         }
         if (status.state() == State.HELD && since.plus(HELD_TOO_LONG).isBefore(clock.instant())) {

@@ -57,7 +57,7 @@ final class SpaceInformer implements Informer, ProblemSource, FigureSource, Auto
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
 
     private static final String ADVICE =
-            "; unpin content and collect garbage, add storage, or add a peer and run \"ipfs-cluster-ctl rebalance\"";
+            "; unpin content and collect garbage, add storage, or add a peer and run \"ipfs-cluster-ctl rebalance start\"";
 
     private final Supplier<SizesSettings> settings;
     private final LongSupplier incoming;

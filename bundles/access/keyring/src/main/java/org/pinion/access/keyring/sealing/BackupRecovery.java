@@ -75,6 +75,6 @@ public final class BackupRecovery implements SecretRecovery.Offline {
         return new ClusterException(
                 ErrorCode.BAD_REQUEST,
                 "the recovery secret " + fault + "; nothing was changed. Use what"
-                        + " \"ipfs-cluster-ctl secret recovery\" printed in the cluster that was backed up, which is not its cluster secret");
+                        + " \"ipfs-cluster-ctl secrets recovery\" printed in the cluster that was backed up, which is not its cluster secret");
     }
 }

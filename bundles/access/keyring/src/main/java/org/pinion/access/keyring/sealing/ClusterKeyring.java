@@ -73,7 +73,7 @@ final class ClusterKeyring implements Sealer, Keyring {
         }
         if (secrets.generateIfEmpty()) {
             LOG.info("generated the secret that seals keys in the cluster records; a restore on new machines needs"
-                    + " the output of \"ipfs-cluster-ctl secret recovery\"");
+                    + " the output of \"ipfs-cluster-ctl secrets recovery\"");
             exchange();
         }
         records.write();

@@ -245,7 +245,7 @@ public final class NameEndpoints implements EndpointProvider {
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND,
                         name + " has no " + (isChosen ? "version " + call.text("cid") : "earlier version")
-                                + "; \"name history " + name + "\" lists its versions"));
+                                + "; \"names history " + name + "\" lists its versions"));
         if (!history.kept().contains(target.cid()) && !pins.isPinned(target.cid())) {
             throw new HttpStatusException(
                     409,

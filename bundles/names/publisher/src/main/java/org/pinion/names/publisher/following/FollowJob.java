@@ -178,7 +178,7 @@ public final class FollowJob implements AutoCloseable {
         VersionHistory history = store.get(name);
         if (!history.isFollowed()) {
             throw new ClusterException(
-                    ErrorCode.NOT_FOUND, name + " is not followed; \"pin following\" lists the names that are");
+                    ErrorCode.NOT_FOUND, name + " is not followed; \"follows ls\" lists the names that are");
         }
         store.put(
                 name,

@@ -166,7 +166,7 @@ public final class NamePublisher {
     public String keyAdvice(String name) {
         VersionHistory history = store.get(name);
         String recovery =
-                "To restore " + name + " from a backup, keep the output of \"ipfs-cluster-ctl secret recovery\".";
+                "To restore " + name + " from a backup, keep the output of \"ipfs-cluster-ctl secrets recovery\".";
         if (history.keys().stream().noneMatch(peers.onlyHere())) {
             return history.allVersions().size() == 1 ? recovery : "";
         }
@@ -241,7 +241,7 @@ public final class NamePublisher {
             }
             if (history.live().isPresent() || !history.running(clock.instant()).isEmpty()) {
                 throw new HttpStatusException(
-                        409, name + " is published; remove it first with \"name rm " + name + "\"");
+                        409, name + " is published; remove it first with \"names rm " + name + "\"");
             }
             history.keys().forEach(key -> store.delete(name, key));
             announce("name.key.deleted", name, "the key of " + name + " was deleted");
@@ -251,7 +251,7 @@ public final class NamePublisher {
     /** The failure for a name that does not exist. */
     public static ClusterException unknown(String name) {
         return new ClusterException(
-                ErrorCode.NOT_FOUND, "the cluster does not publish " + name + "; \"name ls\" lists its names");
+                ErrorCode.NOT_FOUND, "the cluster does not publish " + name + "; \"names ls\" lists its names");
     }
 
     private void announce(String type, String name, String message) {

@@ -46,7 +46,7 @@ public final class VersionIndex {
 
     private void add(VersionHistory history) {
         String name = history.name();
-        String followed = "a version of the followed name " + name + "; \"pin unfollow " + name + "\" releases it";
+        String followed = "a version of the followed name " + name + "; \"follows rm " + name + "\" releases it";
         for (NameVersion version : history.keptVersions()) {
             own(
                     history,
@@ -56,7 +56,7 @@ public final class VersionIndex {
                     history.isFollow()
                             ? followed
                             : "a kept version of the name " + name
-                                    + "; it is released by newer versions, by \"publish --keep 1\", or by \"name rm "
+                                    + "; it is released by newer versions, by \"publish --keep 1\", or by \"names rm "
                                     + name + "\"");
         }
         for (PublishAttempt attempt : history.unfinished()) {
