@@ -944,9 +944,14 @@
               <!-- No peer that a test makes asks anybody outside of this machine. -->
               <CLUSTER_EMBEDDED_ROUTING>none</CLUSTER_EMBEDDED_ROUTING>
               <CLUSTER_PORTMAPPING>false</CLUSTER_PORTMAPPING>
+              <!-- No test talks to the cluster that the developer has signed in to. -->
+              <PINION_CONTEXTS>${project.build.directory}/contexts.json</PINION_CONTEXTS>
               <!-- Java 17 takes the encoding of file names from the locale, and a bare container has none. -->
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
+            <excludedEnvironmentVariables>
+              <excludedEnvironmentVariable>CLUSTER_HOST</excludedEnvironmentVariable>
+            </excludedEnvironmentVariables>
           </configuration>
         </plugin>
         <plugin>

@@ -70,7 +70,7 @@ api() { echo "/ip4/127.0.0.1/tcp/$(<"$dir/peer$1/demo.port")"; }
 peer_ctl() {
     local peer=$1
     shift
-    "$ctl" --host "$(api "$peer")" "$@"
+    PINION_CONTEXTS='' "$ctl" --host "$(api "$peer")" "$@"
 }
 
 make_peers() {

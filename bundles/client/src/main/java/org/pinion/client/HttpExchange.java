@@ -83,6 +83,10 @@ final class HttpExchange implements AutoCloseable {
         return connection.host();
     }
 
+    String pathPrefix() {
+        return connection.pathPrefix();
+    }
+
     /** The target as it was sent, with its path prefix. */
     String target() {
         return request.line.substring(request.line.indexOf(' ') + 1);

@@ -249,6 +249,7 @@ final class HttpTransport implements AutoCloseable {
             Redirect start = Redirect.of(Urls.parse(url));
             Redirect at = start;
             boolean home = true;
+            boolean authorized = true;
             int hops = 0;
             for (String next = exchange.location(method); !next.isEmpty(); next = exchange.location(method)) {
                 exchange.discard();
@@ -259,7 +260,9 @@ final class HttpTransport implements AutoCloseable {
                 }
                 home &= at.isSameServer(start);
                 String path = at.target();
-                exchange = home ? first(method, prefix -> path, head, body) : away(at, method, others, body);
+                // Beside the prefix, a reverse proxy serves other applications, which must not get the token.
+                authorized &= settings.token().isEmpty() || PathPrefix.contains(moved.pathPrefix(), path);
+                exchange = home ? first(method, prefix -> path, authorized ? head : others, body) : away(at, method, others, body);
             }
             return exchange;
         } catch (IOException | IllegalArgumentException e) {

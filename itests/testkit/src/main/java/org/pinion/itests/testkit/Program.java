@@ -102,6 +102,8 @@ public final class Program {
                         .directory(workingFolder.toFile())
                         .redirectOutput(out.toFile())
                         .redirectError(err.toFile());
+                // A login must not affect other tests.
+                builder.environment().put("PINION_CONTEXTS", workingFolder.toAbsolutePath().resolve("contexts.json").toString());
                 builder.environment().putAll(environment);
                 Process process = builder.start();
                 try (var stdin = process.getOutputStream()) {

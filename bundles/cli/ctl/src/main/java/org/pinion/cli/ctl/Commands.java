@@ -35,16 +35,16 @@ final class Commands {
 
     static List<String> topLevel() {
         List<String> all = new ArrayList<>(Catalogue.topLevel());
-        all.add(Completion.NAME);
+        all.addAll(List.of("login", "logout", ContextCommands.GROUP, Completion.NAME));
         return all;
     }
 
     static boolean isGroup(String name) {
-        return Catalogue.group(name) != null;
+        return name.equals(ContextCommands.GROUP) || Catalogue.group(name) != null;
     }
 
     static String summary(String name) {
-        String group = Catalogue.group(name);
+        String group = name.equals(ContextCommands.GROUP) ? ContextCommands.SUMMARY : Catalogue.group(name);
         return group == null ? beginningWith(name).get(0).summary() : group;
     }
 
@@ -52,6 +52,10 @@ final class Commands {
     static List<? extends Command<? super ClientRun>> beginningWith(String name) {
         return switch (name) {
             case Completion.NAME -> List.of(Completion.command());
+            case "login", "logout", ContextCommands.GROUP ->
+                ContextCommands.all().stream()
+                        .filter(command -> command.group().equals(name))
+                        .toList();
             case LIST -> List.of(list());
             default -> Catalogue.beginningWith(name);
         };

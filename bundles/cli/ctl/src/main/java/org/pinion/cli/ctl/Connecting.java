@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.pinion.cli.ctl.Contexts.Context;
+import org.pinion.client.command.Option;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.Libp2pTransport;
 import org.pinion.client.Proxies;
@@ -32,82 +34,147 @@ import org.pinion.client.http.Urls;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.NetworkSecret;
 
-/** Reads from the global options how to reach the API, in the reference's order of checks. */
+/** Decides how to reach the API: by the global options, then the environment, then the current context, then the default. */
 final class Connecting {
-    private static final String CREATING = "creating API client";
+    static final String CREATING = "creating API client";
+    static final Option HOST = Option.text("/ip4/127.0.0.1/tcp/9094",
+            "URL or multiaddress of the API, or a comma-separated list that is tried in order [$CLUSTER_HOST]", "host", "l");
+    static final Option CONTEXT = Option.text("", "use the host and token of this context; login creates one", "context");
 
     private Connecting() {}
 
+    /**
+     * Where requests go, and as whom.
+     *
+     * @param context the stored context that has exactly this address
+     */
+    record Target(List<ApiAddress> hosts, boolean https, Credentials credentials, Optional<Context> context) {
+        /** The canonical form of the first address. */
+        String host() {
+            return hosts.get(0).canonical(https);
+        }
+    }
+
+    /** Checks the options in the reference's order. */
     static ClientSettings settings(Options global, Map<String, String> environment) {
-        String secret = global.value("secret");
-        if (!secret.matches("([0-9a-fA-F]{2})*")) {
+        if (!global.value("secret").matches("([0-9a-fA-F]{2})*")) {
             throw CtlException.doing("parsing secret", "not hex digits");
         }
-        String token = token(global, environment);
-        String credentials = global.has("basic-auth")
-                ? global.value("basic-auth")
-                : token.isEmpty() ? environment.getOrDefault("CLUSTER_CREDENTIALS", "") : "";
         String encoding = global.value("encoding");
         if (Encoding.of(encoding) == null) {
             throw CtlException.doing("", "unsupported encoding: \"" + encoding + "\"; use text, json or table");
         }
-        List<Multiaddr> hosts = new ArrayList<>();
-        for (String text : global.value("host").split(",", -1)) {
-            hosts.add(host(text));
-        }
-        boolean exposesSecret =
-                !credentials.isEmpty() || (!token.isEmpty() && !hosts.stream().allMatch(Connecting::isOnThisMachine));
-        boolean https = global.flag("https")
-                || hosts.stream().allMatch(Connecting::namesTls)
-                || (exposesSecret && !global.flag("force-http"));
+        return settings(target(global, environment), global, environment);
+    }
+
+    static ClientSettings settings(Target target, Options global, Map<String, String> environment) {
+        boolean checkCertificate = global.has("no-check-certificate")
+                ? !global.flag("no-check-certificate")
+                : target.context.map(Context::checkCertificate).orElse(true);
         ClientSettings settings = new ClientSettings(
-                        hosts,
-                        https,
-                        !global.flag("no-check-certificate"),
-                        Optional.of(credentials).filter(pair -> !pair.isEmpty()),
+                        target.hosts.stream().map(ApiAddress::multiaddr).toList(),
+                        target.https,
+                        checkCertificate,
+                        Optional.of(target.credentials.password()).filter(pair -> !pair.isEmpty()),
                         // the reference takes negative numbers for no limit, too
                         Duration.ofSeconds(Math.max(0, Integer.parseInt(global.value("timeout")))))
                 .withProxies(Proxies.of(environment));
-        if (!token.isEmpty()) {
-            settings = settings.withToken(token);
+        if (!target.credentials.token().isEmpty()) {
+            settings = settings.withToken(target.credentials.token());
         }
-        return hosts.stream().anyMatch(Connecting::isLibp2p) ? settings.withTransport(libp2p(secret)) : settings;
+        return target.hosts.stream().anyMatch(ApiAddress::isLibp2p) ? settings.withTransport(libp2p(global.value("secret"))) : settings;
     }
 
-    /** An option wins over a variable, and a token over a password. */
-    private static String token(Options global, Map<String, String> environment) {
-        String variable = global.has("basic-auth") ? "" : environment.getOrDefault("CLUSTER_TOKEN", "");
-        String token = (global.has("token") ? global.value("token") : variable).strip();
-        if (!token.chars().allMatch(c -> c > ' ' && c <= '~')) {
-            throw CtlException.doing("parsing token", "it has spaces or other characters that no token has");
-        }
-        return token;
+    /** Settings for the client of a command that does not use it. */
+    static ClientSettings unused() {
+        return ClientSettings.of(Multiaddr.parse(HOST.otherwise()));
     }
 
-    private static boolean isOnThisMachine(Multiaddr address) {
-        String host = String.valueOf(address.components().get(0).value());
-        return address.has("unix") || NoProxy.isLoopback(host) || host.equals("localhost");
+    static Target target(Options global, Map<String, String> environment) {
+        boolean namesContext = global.has("context");
+        Map<String, String> variables = namesContext ? Map.of() : environment;
+        Credentials given = Credentials.given(global, variables);
+        List<ApiAddress> hosts = givenHosts(global, variables);
+        if (!namesContext && !hosts.isEmpty() && given.isGiven()) {
+            return target(hosts, given, global);
+        }
+        Contexts contexts = new ContextFile(environment).read();
+        Optional<Context> context = namesContext ? Optional.of(contexts.require(global.value("context"))) : contexts.find(contexts.current());
+        Target target;
+        if (hosts.isEmpty()) {
+            target = target(List.of(ApiAddress.parse(context.map(Context::host).orElse(HOST.otherwise()), "host")), given, global);
+        } else {
+            target = target(hosts, given, global);
+            // All addresses of a list get the same credentials, so a list gets no stored ones.
+            if (hosts.size() > 1 || contexts.all().isEmpty()) {
+                return target;
+            }
+            String host = target.host();
+            context = namesContext ? context.filter(named -> named.host().equals(host)) : contexts.forHost(host);
+        }
+        Credentials credentials = given.isGiven() || context.isEmpty() || context.get().token().isEmpty()
+                ? given
+                : new Credentials(context.get().token(), "", "the context " + context.get().name());
+        return new Target(target.hosts, target.https, credentials, context);
+    }
+
+    /** A target without a context. A URL decides about TLS; with a multiaddress, credentials imply it. */
+    static Target target(List<ApiAddress> hosts, Credentials credentials, Options global) {
+        boolean exposesSecret = false;
+        boolean https = global.flag("https") || hosts.stream().allMatch(ApiAddress::namesTls);
+        for (ApiAddress host : hosts) {
+            https |= host.scheme().equals("https");
+            exposesSecret |= host.scheme().isEmpty()
+                    && (!credentials.password().isEmpty() || (!credentials.token().isEmpty() && !host.isOnThisMachine()));
+        }
+        https |= exposesSecret && !global.flag("force-http");
+        for (ApiAddress host : hosts) {
+            if (host.scheme().equals("http") && (https || hosts.stream().anyMatch(ApiAddress::namesTls))) {
+                throw CtlException.doing(CREATING,
+                        host.canonical(false) + " has no TLS, but --https or another address needs it; use one scheme for all");
+            }
+        }
+        return new Target(hosts, https, credentials, Optional.empty());
+    }
+
+    private static List<ApiAddress> givenHosts(Options global, Map<String, String> environment) {
+        if (global.has("host")) {
+            return hosts(global.value("host"), "host");
+        }
+        String variable = environment.getOrDefault("CLUSTER_HOST", "").strip();
+        return variable.isEmpty() ? List.of() : hosts(variable, "CLUSTER_HOST");
+    }
+
+    static List<ApiAddress> hosts(String list, String source) {
+        List<ApiAddress> hosts = new ArrayList<>();
+        for (String text : list.split(",", -1)) {
+            hosts.add(ApiAddress.parse(text, source));
+        }
+        return hosts;
+    }
+
+    /** What to do after status 401. */
+    static String signInAdvice(Options global, Map<String, String> environment) {
+        Target target;
+        try {
+            target = target(global, environment);
+        } catch (CtlException changedMeanwhile) {
+            return String.valueOf(changedMeanwhile.getMessage());
+        }
+        String cause = target.credentials.isGiven() ? "The API refused " + target.credentials + "." : "You are not signed in.";
+        String step = target.hosts.size() > 1
+                ? "A list of hosts gets no stored token, so set CLUSTER_TOKEN."
+                : (target.credentials.source().startsWith("CLUSTER_") ? "Unset it, and sign in" : "Sign in")
+                        + " with: " + Ctl.NAME + " login " + target.host();
+        return cause + " " + step + "\nAn administrator creates a token with \"tokens create\"; a password goes into --basic-auth.";
     }
 
     /** The URL of the API, without a slash at its end; empty unless it has a single address that a browser can open. */
     static Optional<URI> url(ClientSettings settings) {
-        Multiaddr address = settings.endpoints().get(0);
-        if (settings.endpoints().size() > 1 || isLibp2p(address) || !address.has("tcp")) {
-            return Optional.empty();
-        }
-        String host = address.value("ip6")
-                .map(ip -> "[" + ip + "]")
-                .orElseGet(() -> String.valueOf(address.components().get(0).value()));
-        return Optional.of(Urls.parse((settings.https() ? "https://" : "http://") + host + ":"
-                + address.value("tcp").orElseThrow() + PathPrefix.of(address)));
-    }
-
-    private static boolean namesTls(Multiaddr address) {
-        return !isLibp2p(address) && (address.has("https") || address.has("tls"));
-    }
-
-    private static boolean isLibp2p(Multiaddr address) {
-        return address.has("p2p") || address.has("dnsaddr");
+        ApiAddress address = new ApiAddress(settings.endpoints().get(0), "");
+        return settings.endpoints().size() == 1 && address.hasUrl()
+                ? Optional.of(Urls.parse(address.canonical(settings.https())))
+                : Optional.empty();
     }
 
     /** Loaded only when it is needed: it is larger than everything else together. */
@@ -119,25 +186,6 @@ final class Connecting {
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw CtlException.doing(CREATING, e.getMessage());
         }
-    }
-
-    private static Multiaddr host(String text) {
-        Multiaddr address;
-        try {
-            address = Multiaddr.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw CtlException.doing("parsing host multiaddress", e.getMessage());
-        }
-        if (isLibp2p(address)) {
-            if (address.withoutPeerId().isEmpty()) {
-                throw CtlException.doing(CREATING, "address is nothing but a peer's id: " + text);
-            }
-            return address;
-        }
-        if (!address.has("unix") && !address.has("tcp")) {
-            throw CtlException.doing(CREATING, "address has neither a TCP port nor a unix path: " + text);
-        }
-        return address;
     }
 
     /** Apart, because the first logger of a process takes as long as everything else that a command does. */

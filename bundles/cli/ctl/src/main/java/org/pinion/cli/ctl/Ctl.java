@@ -45,11 +45,8 @@ public final class Ctl {
 
     /** The options that stand before a command. */
     public static final List<Option> GLOBAL = List.of(
-            Option.text(
-                    "/ip4/127.0.0.1/tcp/9094",
-                    "API multiaddress, or a comma-separated list that is tried in order",
-                    "host",
-                    "l"),
+            Connecting.HOST,
+            Connecting.CONTEXT,
             Option.text("", "cluster secret (64 hex digits), for libp2p hosts in a private network", "secret"),
             Option.flag("use TLS", "https", "s"),
             Option.flag("do not verify the server's TLS certificate", "no-check-certificate"),
@@ -69,7 +66,6 @@ public final class Ctl {
 
     private static final int OK = 0;
     private static final int FAILED = 1;
-    private static final int API_ERROR = 2;
 
     private final PrintStream out;
     private final PrintStream err;
@@ -132,7 +128,9 @@ public final class Ctl {
             out.print(Help.program(GLOBAL));
             return OK;
         }
-        ClientSettings settings = Connecting.settings(global, environment);
+        ClientSettings settings = rest.isEmpty() || ContextCommands.has(rest.get(0))
+                ? Connecting.unused()
+                : Connecting.settings(global, environment);
         if (rest.isEmpty()) {
             out.print(Help.program(GLOBAL));
             return OK;
@@ -171,7 +169,7 @@ public final class Ctl {
         if (refusal != null) {
             boolean json = Objects.requireNonNull(Encoding.of(global.value("encoding")))
                     .isJson();
-            return failed(refusal, json ? new JsonRenderer(new Offsets()) : null);
+            return failed(refusal, global, json ? new JsonRenderer(new Offsets()) : null);
         }
         String first = words.get(0);
         List<Command<ClientRun>> members = peer.members(first);
@@ -254,7 +252,7 @@ public final class Ctl {
             Output output = new Printer(out, screen, encoding.isJson(), clock);
             CommandRun.Surroundings around =
                     new CommandRun.Surroundings(System.in, true, "", environment, err, screen.errorScreen());
-            command.action().run(new HttpCall(parsed, clock, client, encoding, output, around, settings));
+            command.action().run(new HttpCall(parsed, clock, client, encoding, output, around, settings, global));
             output.flush();
             return OK;
         } catch (UsageException e) {
@@ -264,7 +262,7 @@ public final class Ctl {
             if (debug) {
                 e.printStackTrace(err);
             }
-            return failed(e, encoding.isJson() && offsets != null ? new JsonRenderer(offsets) : null);
+            return failed(e, global, encoding.isJson() && offsets != null ? new JsonRenderer(offsets) : null);
         } catch (InvalidPathException e) {
             throw CtlException.doing("", e.getInput() + ": " + e.getReason());
         } catch (IOException e) {
@@ -272,7 +270,7 @@ public final class Ctl {
         }
     }
 
-    private int failed(ApiException e, @Nullable JsonRenderer json) {
+    private int failed(ApiException e, Options global, @Nullable JsonRenderer json) {
         String message = terminal.safe(String.valueOf(e.getMessage()));
         if (terminal.errorScreen() && e.code() == 0 && message.startsWith("cannot connect to ")) {
             // Where a script reads standard output, it still gets the reference's text.
@@ -287,7 +285,11 @@ public final class Ctl {
             err.println("ERROR cluster-ctl: " + message);
             return FAILED;
         }
-        return API_ERROR;
+        if (e.code() == 401) {
+            out.flush();
+            err.println(Connecting.signInAdvice(global, environment));
+        }
+        return CtlException.API_ERROR;
     }
 
     private static String errorText(ApiException e, String message, @Nullable JsonRenderer json) {

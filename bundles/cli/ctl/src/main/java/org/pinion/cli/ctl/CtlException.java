@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Ends the program with a line on stderr. */
 final class CtlException extends RuntimeException {
     static final int FAILED = 1;
+    static final int API_ERROR = 2;
     static final int NO_SUCH_TOPIC = 3;
     static final int WAITED_TOO_LONG = 62;
     /** As if the signal for a closed pipe had ended the program. */

@@ -13,6 +13,7 @@
  */
 package org.pinion.cli.ctl;
 
+import org.pinion.client.TerminalText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -34,6 +35,7 @@ import org.pinion.ipld.multiformats.Cid;
 final class HttpCall extends ClientRun {
     private final Surroundings around;
     private final ClientSettings settings;
+    private final Options global;
 
     HttpCall(
             Options words,
@@ -42,10 +44,21 @@ final class HttpCall extends ClientRun {
             Encoding encoding,
             Output output,
             Surroundings around,
-            ClientSettings settings) {
+            ClientSettings settings,
+            Options global) {
         super(words, clock, client, HttpCall::send, encoding, output);
         this.around = around;
         this.settings = settings;
+        this.global = global;
+    }
+
+    Options global() {
+        return global;
+    }
+
+    void warn(String text) {
+        output().flush();
+        around.progress().println(TerminalText.safe("warning: " + text));
     }
 
     private static void send(Runnable sender) {

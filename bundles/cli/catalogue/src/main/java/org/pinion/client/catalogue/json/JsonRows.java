@@ -198,6 +198,8 @@ public final class JsonRows implements Closeable {
             out.writeEndArray();
         } else if (value instanceof Literal literal) {
             out.writeRawValue(literal.json());
+        } else if (value instanceof Boolean flag) {
+            out.writeBoolean(flag);
         } else if (value instanceof Long number) {
             out.writeNumber(number);
         } else {

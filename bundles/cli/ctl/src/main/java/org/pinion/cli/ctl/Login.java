@@ -1,0 +1,181 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.ctl;
+
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.pinion.cli.ctl.Connecting.Target;
+import org.pinion.cli.ctl.Contexts.Context;
+import org.pinion.client.ApiException;
+import org.pinion.client.ClientSettings;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.TerminalText;
+import org.pinion.client.catalogue.json.JsonRows;
+import org.pinion.client.command.Options;
+
+/** One run of {@code login}: checks credentials against an API, and stores them as the current context. */
+final class Login {
+    private static final String DOING = "signing in";
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int MAX_INPUT_BYTES = 64 << 10;
+    private static final int MAX_ERROR_CHARS = 300;
+
+    private final HttpCall call;
+    private final Options global;
+    private final Map<String, String> environment;
+    private final ContextFile file;
+
+    /** What an API has accepted; {@code summary} says as whom. */
+    private record Session(String host, String user, String token, boolean checkCertificate, String summary) {}
+
+    Login(HttpCall call) {
+        this.call = call;
+        global = call.global();
+        environment = call.surroundings().environment();
+        file = new ContextFile(environment);
+    }
+
+    void run() throws IOException {
+        Contexts stored = file.read();
+        String given = call.given("name") ? call.option("name") : global.value("context");
+        if (!given.matches("([^-\\s\\p{Cntrl}][^\\s\\p{Cntrl}]{0,199})?")) {
+            throw call.unusable("name", "use at most 200 characters, without blanks or a leading dash");
+        }
+        List<ApiAddress> hosts = call.arguments().isEmpty()
+                ? Connecting.target(global, environment).hosts()
+                : Connecting.hosts(call.argument(0), "host");
+        if (hosts.size() > 1) {
+            throw call.wrong(DOING, "a context has one address; sign in to each of them");
+        }
+        Credentials credentials = call.flag("with-token") ? readToken() : Credentials.given(global, environment);
+        Session session = signIn(hosts, credentials, stored);
+        String name = given.isEmpty() ? defaultName(session, stored) : given;
+        Context context = new Context(name, session.host, session.user, session.token, session.checkCertificate);
+        Contexts before = file.update(call::pause, contexts -> contexts.with(context).using(name));
+        ContextCommands.report(call, name, session.summary + "\nThe current context is " + name + ", stored in " + file.location() + ".");
+        before.find(name)
+                .filter(old -> !old.token().isEmpty() && !old.token().equals(context.token()))
+                .ifPresent(old -> call.warn("this replaced the token of " + old));
+        if (!session.token.isEmpty() && session.host.startsWith("http://") && !hosts.get(0).isOnThisMachine()) {
+            call.warn("the token travels unencrypted; use https:// outside a trusted network");
+        }
+        ContextCommands.warnOfVariables(call);
+    }
+
+    /** Asks for a token only if the API needs one. */
+    private Session signIn(List<ApiAddress> hosts, Credentials credentials, Contexts stored) throws IOException {
+        Target target = Connecting.target(hosts, credentials, global);
+        try {
+            return verify(new Target(hosts, target.https(), credentials, stored.forHost(target.host())));
+        } catch (ApiException e) {
+            if (e.code() == 401 && !credentials.isGiven()) {
+                return signIn(hosts, readToken(), stored);
+            }
+            String reason = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
+            throw new CtlException(e.code() == 0 ? CtlException.FAILED : CtlException.API_ERROR,
+                    "error " + DOING + " to " + target.host() + ": "
+                            + TerminalText.safe(reason.substring(0, Math.min(reason.length(), MAX_ERROR_CHARS)))
+                            + "\nNothing was stored. " + advice(e, credentials));
+        }
+    }
+
+    private static String advice(ApiException e, Credentials credentials) {
+        if (e.code() == 401) {
+            return "Check " + credentials + "; an administrator creates a token with \"tokens create\".";
+        }
+        if (e.code() == 429 || e.code() >= 500) {
+            return "Try again later.";
+        }
+        return e.getCause() instanceof SocketException
+                ? "By default a peer listens on port 9094, and only on its own machine; see api.restapi.http_listen_multiaddress."
+                : "Check the scheme, port and path of the REST API, as in http://HOST:9094.";
+    }
+
+    private Session verify(Target target) {
+        ClientSettings settings = Connecting.settings(target, global, environment);
+        try (ClusterClient client = new ClusterClient(global.has("timeout") ? settings : settings.withTimeout(TIMEOUT))) {
+            Optional<Object> caller = whoAmI(client);
+            if (caller.isEmpty() && client.version().isEmpty()) {
+                throw new ApiException(0, "the server is not a cluster peer");
+            }
+            String token = target.credentials().token();
+            String password = target.credentials().password();
+            boolean isOpen = caller.map(row -> JsonRows.text(row, "credential").isEmpty()).orElse(token.isEmpty() && password.isEmpty());
+            if (isOpen) {
+                return new Session(target.host(), "", token, settings.checkCertificate(),
+                        target.host() + " needs no credentials" + (token.isEmpty() ? "." : ", so the token was not checked."));
+            }
+            if (token.isEmpty() && !password.isEmpty()) {
+                token = new Credentials(client.token(), "", "the API").token();
+            }
+            String user = caller.map(row -> JsonRows.text(row, "user")).orElse(password.split(":", 2)[0]);
+            return new Session(target.host(), user, token, settings.checkCertificate(),
+                    "Signed in to " + target.host() + (user.isEmpty() ? "" : " as " + user)
+                            + caller.map(row -> " with the role " + JsonRows.text(row, "role")).orElse("") + ".");
+        }
+    }
+
+    /** Empty for a peer of IPFS Cluster, which has no such route. */
+    private static Optional<Object> whoAmI(ClusterClient client) {
+        try (JsonRows rows = new JsonRows(client.request("GET", "/whoami"), false, MAX_INPUT_BYTES, () -> {})) {
+            return rows.next() && !JsonRows.text(rows.row(), "role").isEmpty() ? Optional.of(rows.row()) : Optional.empty();
+        } catch (IOException e) {
+            throw JsonRows.unusable("GET /whoami", e);
+        } catch (ApiException e) {
+            if (e.code() != 404) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private Credentials readToken() throws IOException {
+        String token;
+        if (Terminal.isInput()) {
+            Console console = System.console();
+            char[] typed = console == null ? null : console.readPassword("Token: ");
+            token = typed == null ? "" : new String(typed);
+        } else {
+            InputStream input = Objects.requireNonNull(call.surroundings().input());
+            token = new String(input.readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
+        }
+        if (token.isBlank()) {
+            throw call.wrong(DOING, "no token was given; pass it on standard input. An administrator creates one with \"tokens create\"");
+        }
+        return new Credentials(token, "", "standard input");
+    }
+
+    /** Each user of an API has a context, so that signing in as another one loses no token. */
+    private static String defaultName(Session session, Contexts stored) {
+        List<String> same = stored.all().stream()
+                .filter(old -> old.host().equals(session.host) && (old.user().equals(session.user) || (old.user().isEmpty() && old.token().isEmpty())))
+                .map(Context::name)
+                .toList();
+        if (same.contains(stored.current())) {
+            return stored.current();
+        }
+        String user = session.user.isEmpty() ? "" : session.user.replaceAll("[^\\w.@]", "_") + "@";
+        return same.size() == 1 ? same.get(0) : user + session.host.replaceFirst("^https?://", "");
+    }
+}
