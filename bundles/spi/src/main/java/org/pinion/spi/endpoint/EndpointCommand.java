@@ -45,8 +45,14 @@ public record EndpointCommand(
      *
      * @param title its heading
      * @param field the field that it shows
+     * @param terminalOnly whether a pipe gets the output without this column
      */
-    public record Column(String title, String field) {}
+    public record Column(String title, String field, boolean terminalOnly) {
+        /** A column for terminals and pipes. */
+        public Column(String title, String field) {
+            this(title, field, false);
+        }
+    }
 
     /**
      * A use of the command.
@@ -83,6 +89,15 @@ public record EndpointCommand(
     /** This command with one more column. */
     public EndpointCommand column(String title, String field) {
         List<Column> more = plus(columns, new Column(title, field));
+        return new EndpointCommand(words, arguments, more, template, description, examples, aliases);
+    }
+
+    /**
+     * This command with one more column that only a terminal gets. If it has no other columns, a pipe gets the template, and so
+     * does a row without the first column's field, such as a closing note.
+     */
+    public EndpointCommand terminalColumn(String title, String field) {
+        List<Column> more = plus(columns, new Column(title, field, true));
         return new EndpointCommand(words, arguments, more, template, description, examples, aliases);
     }
 

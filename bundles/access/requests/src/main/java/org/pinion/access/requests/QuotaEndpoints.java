@@ -74,7 +74,7 @@ final class QuotaEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Documents.lines(QUOTA))
-                        .command(EndpointCommand.of("quotas ls").alias("quota ls").example("{}", "shows how much each user has pinned").shownAs("{message}"))
+                        .command(EndpointCommand.of("quotas ls").alias("quota ls").example("{}", "shows how much each user has pinned").terminalColumn("USER", "user").terminalColumn("SIZE", "bytes:size").terminalColumn("MAX SIZE", "max_bytes:limit").terminalColumn("PINS", "pins").terminalColumn("MAX PINS", "max_pins:limit").terminalColumn("UNFINISHED", "unfinished").terminalColumn("MAX UNFINISHED", "max_unfinished:limit").shownAs("{message}"))
                         .jsonOf(QuotaEndpoints::list),
                 Endpoint.get("Quota", "/quotas/{user}", "Shows the quota and the usage of a user")
                         .tag(TAG)

@@ -45,6 +45,7 @@ public final class CommandList {
             .field("choices", arrayOf(STRING))
             .field("description", STRING)
             .named("CommandParameter");
+    private static final ApiSchema COLUMNS = arrayOf(OBJECT.field("title", STRING).field("field", STRING));
     private static final ApiSchema COMMAND = OBJECT.field("words", STRING)
             .field("summary", STRING)
             .field("method", STRING)
@@ -52,13 +53,16 @@ public final class CommandList {
             .field("response", choice("json", "lines", "none"))
             .field("arguments", arrayOf(STRING))
             .field("parameters", arrayOf(PARAMETER))
-            .field("columns", arrayOf(OBJECT.field("title", STRING).field("field", STRING)))
+            .field("columns", COLUMNS)
+            .field("terminal_columns", COLUMNS)
             .field("template", STRING)
             .field("description", STRING)
             .field("examples", arrayOf(OBJECT.field("line", STRING).field("remark", STRING)))
             .field("aliases", arrayOf(STRING))
             .field("alias_of", STRING)
             .named("Command");
+
+    private record Column(String title, String field) {}
 
     private CommandList() {}
 
@@ -107,7 +111,8 @@ public final class CommandList {
         json.put(
                 "parameters",
                 endpoint.parameters().stream().map(CommandList::describe).toList());
-        json.put("columns", command.columns());
+        json.put("columns", columns(command, false));
+        json.put("terminal_columns", columns(command, true));
         json.put("template", command.template());
         json.put("description", command.description());
         json.put("examples", command.examples());
@@ -133,5 +138,12 @@ public final class CommandList {
                         : List.of());
         json.put("description", parameter.description());
         return json;
+    }
+
+    private static List<Column> columns(EndpointCommand command, boolean terminalOnly) {
+        return command.columns().stream()
+                .filter(column -> column.terminalOnly() == terminalOnly)
+                .map(column -> new Column(column.title(), column.field()))
+                .toList();
     }
 }

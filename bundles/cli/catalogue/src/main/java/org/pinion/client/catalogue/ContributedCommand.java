@@ -109,6 +109,9 @@ public record ContributedCommand(
             EndpointCommand form = new EndpointCommand(
                     JsonRows.text(json, "words"), texts(json, "arguments"), columns, JsonRows.text(json, "template"), JsonRows.text(json, "description"),
  JsonRows.items(json, "examples").stream().map(example -> new EndpointCommand.Example(JsonRows.text(example, "line"), JsonRows.text(example, "remark"))).toList(), texts(json, "aliases"));
+            for (Object column : JsonRows.items(json, "terminal_columns")) {
+                form = form.terminalColumn(JsonRows.text(column, "title"), JsonRows.text(column, "field"));
+            }
             return Optional.of(new ContributedCommand(
                     form,
                     JsonRows.text(json, "summary"),

@@ -13,6 +13,7 @@
  */
 package org.pinion.client.catalogue;
 
+import org.pinion.client.catalogue.json.ReadableValues;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,10 +34,16 @@ final class RowPrinter {
 
     private final EndpointCommand form;
     private final CommandRun call;
+    private final boolean forPeople;
+    private final List<Column> declared;
 
     RowPrinter(EndpointCommand form, CommandRun call) {
         this.form = form;
         this.call = call;
+        this.forPeople = call.output().isTerminal();
+        this.declared = form.columns().stream()
+                .filter(column -> forPeople || !column.terminalOnly())
+                .toList();
     }
 
     /** A text from the peer as one line without control characters. */
@@ -46,7 +53,7 @@ final class RowPrinter {
 
     void print(JsonRows rows) throws IOException {
         boolean json = call.encoding().isJson();
-        if (!json && (call.encoding() == Encoding.TABLE || !form.columns().isEmpty())) {
+        if (!json && (call.encoding() == Encoding.TABLE || !declared.isEmpty())) {
             table(rows);
             return;
         }
@@ -55,8 +62,7 @@ final class RowPrinter {
             if (json) {
                 call.print(JsonRows.json(row, true) + "\n");
             } else if (!form.template().isEmpty()) {
-                filled(row).lines().forEach(text -> call.print(line(text) + "\n"));
-                hint(row);
+                template(row);
             } else if (row instanceof Map<?, ?> fields) {
                 call.print(first ? "" : "\n");
                 fields("", fields);
@@ -64,6 +70,11 @@ final class RowPrinter {
                 call.print(line(JsonRows.text(row)) + "\n");
             }
         }
+    }
+
+    private void template(Object row) {
+        filled(row).lines().forEach(text -> call.print(line(text) + "\n"));
+        hint(row);
     }
 
     /** The field {@code hint} goes to standard error, so that a script captures only the template's text. */
@@ -83,18 +94,25 @@ final class RowPrinter {
         });
     }
 
-    /** The text of a field, which may end in {@code :size} for bytes or {@code :duration} for seconds. */
-    private static String cell(Object row, String field) {
-        boolean size = field.endsWith(":size");
-        if (!size && !field.endsWith(":duration")) {
+    /** The text of a field, which may end in {@code :size} for bytes, {@code :duration} for seconds, or {@code :limit}. */
+    private String cell(Object row, String field) {
+        int colon = field.lastIndexOf(':');
+        if (colon < 0) {
             return JsonRows.text(row, field);
         }
-        String text = JsonRows.text(row, field.substring(0, field.lastIndexOf(':')));
-        if (!text.matches(size ? "[0-9]{1,18}" : "[0-9]{1,9}")) {
-            return text;
-        }
-        long number = Long.parseLong(text);
-        return size ? TextRenderer.bytes(number) : GoDuration.format(Duration.ofSeconds(number));
+        String name = field.substring(0, colon);
+        String text = JsonRows.text(row, name);
+        return switch (field.substring(colon + 1)) {
+            case "size" -> ReadableValues.size(text);
+            case "duration" ->
+                text.matches("[0-9]{1,9}") ? GoDuration.format(Duration.ofSeconds(Long.parseLong(text))) : text;
+            case "limit" -> text.equals("-1") ? "unlimited" : readable(name, text);
+            default -> JsonRows.text(row, field);
+        };
+    }
+
+    private String readable(String field, String text) {
+        return forPeople ? ReadableValues.of(field, text, call.now()) : text;
     }
 
     private void fields(String prefix, Map<?, ?> fields) {
@@ -102,13 +120,19 @@ final class RowPrinter {
             if (value instanceof Map<?, ?> inner && !inner.isEmpty()) {
                 fields(prefix + key + ".", inner);
             } else {
-                call.print(line(prefix + key + ": " + JsonRows.text(value)).stripTrailing() + "\n");
+                String exact = JsonRows.text(value);
+                String readable = readable(prefix + key, exact);
+                String text = readable.isEmpty() || readable.equals(exact) ? readable : exact + " (" + readable + ")";
+                call.print(line(prefix + key + ": " + text).stripTrailing() + "\n");
             }
         });
     }
 
     private void table(JsonRows rows) throws IOException {
         if (!rows.next()) {
+            if (forPeople) {
+                call.print("Nothing to list.\n");
+            }
             return;
         }
         List<Column> columns = columns(rows.row());
@@ -118,9 +142,16 @@ final class RowPrinter {
         try {
             do {
                 Object row = call.unlessInterrupted(rows.row());
-                call.print(table.add(columns.stream()
-                        .map(column -> line(column.field().isEmpty() ? JsonRows.text(row) : cell(row, column.field())))
-                        .toList()));
+                List<String> cells = columns.stream()
+                        .map(Column::field)
+                        .map(field -> line(field.isEmpty() ? JsonRows.text(row) : readable(field, cell(row, field))))
+                        .toList();
+                if (columns.get(0).terminalOnly() && cells.get(0).isEmpty() && !form.template().isEmpty()) {
+                    call.print(table.finish());
+                    template(row);
+                } else {
+                    call.print(table.add(cells));
+                }
             } while (rows.next());
         } finally {
             call.print(table.finish());
@@ -129,8 +160,8 @@ final class RowPrinter {
 
     /** The declared columns, else the fields of the template, else those of the first row, else the value itself. */
     private List<Column> columns(Object first) {
-        if (!form.columns().isEmpty()) {
-            return form.columns();
+        if (!declared.isEmpty()) {
+            return declared;
         }
         List<String> names = FIELD.matcher(form.template())
                 .results()

@@ -70,7 +70,7 @@ final class FailureEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .parameters(REASON, Parameter.query("limit", limit, "The most pins to list; 0 lists all"))
                         .response(Documents.lines(FailedPin.class))
-                        .command(EndpointCommand.of("failures ls").alias("failed").example("{}", "lists the failed pins with their reasons").example("{} --reason deadline", "lists those that are no longer retried").shownAs("{message}"))
+                        .command(EndpointCommand.of("failures ls").alias("failed").example("{}", "lists the failed pins with their reasons").example("{} --reason deadline", "lists those that are no longer retried").describedAs("With --enc text, it also shows the peers and the last error of each pin.").terminalColumn("CID", "cid").terminalColumn("NAME", "name").terminalColumn("REASON", "reason").terminalColumn("SINCE", "since").terminalColumn("COPIES", "complete_copies").terminalColumn("RETRYING", "retrying").shownAs("{message}"))
                         .jsonOf(FailureEndpoints::list),
                 Endpoint.post("RetryFailedPins", "/failed/retry", "Retries one failed pin, or all of them")
                         .tag("maintenance")
