@@ -19,10 +19,12 @@ import {button, h, say, show} from '../dom.js';
 import {eachItem, list} from '../lists.js';
 import {badge, note, table} from '../panel.js';
 import {redraw} from '../redraw.js';
-import {moment, plural, sentence} from '../text.js';
+import {moment, plural, sentence, short} from '../text.js';
 
 const REFRESH_SECONDS = 30;
 const MAX_ROWS = 200;
+/* An IPv6 address fits. */
+const MAX_WORD_CHARS = 41;
 const LINES_PER_BLOB = 20_000;
 const RESULTS = {ok: 'good', refused: 'warn', failed: 'bad', dropped: 'bad'};
 const TEXT_FILTERS = {user: 'User', action: 'Action', target: 'Target'};
@@ -34,11 +36,21 @@ const CHOICES = {
 /** @typedef {Record<string, string>} Entry a line of GET /audit */
 
 /**
+ * Lets a text wrap only between its words. A long one, such as a CID, is shortened, and its tooltip has all of it.
+ * @param {string | undefined} text
+ * @returns {(HTMLElement | string)[] | undefined}
+ */
+function wholeWords(text) {
+  return text?.split(/(\s+)/).filter(Boolean).map((word) => word.trim()
+    ? h('span', {class: 'whole', title: word}, word.length > MAX_WORD_CHARS ? short(word, 14, 10) : word) : word);
+}
+
+/**
  * @param {Entry[]} entries
  * @returns {HTMLElement}
  */
 function entryTable(entries) {
-  const twoLines = (first, second) => [h('div', {class: 'break'}, first), second && h('div', {class: 'quiet break'}, second)];
+  const twoLines = (first, second) => [first instanceof Node ? first : wholeWords(first), second && h('div', {class: 'quiet'}, wholeWords(second))];
   // The table would take the peer for the key of its row.
   return table(entries.map((entry) => ({...entry, peer: undefined})), {
     Time: (entry) => twoLines(h('time', {datetime: entry.time, title: entry.time}, moment(entry.time)), entry.peername),
@@ -93,7 +105,7 @@ export function audit({root, signal, query}) {
     save.disabled = false;
   }});
   const problem = h('div');
-  const body = h('div', {class: 'panel-body'}, h('p', {class: 'quiet'}, 'Loading…'));
+  const body = h('div', {class: 'panel-body scrolls'}, h('p', {class: 'quiet'}, 'Loading…'));
   show(root, h('div', {class: 'title'}, h('h1', null, 'Audit'), save), form, problem, h('section', {class: 'card panel', 'aria-label': 'Entries'}, body));
   const refresh = every(signal, REFRESH_SECONDS, async () => {
     const [rows, peers] = await Promise.all([list('audit', {...filter, limit: MAX_ROWS}, signal), list('audit/status', null, signal)]);

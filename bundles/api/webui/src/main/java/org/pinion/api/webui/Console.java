@@ -19,6 +19,9 @@ import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.pinion.spi.access.Authenticator;
+import org.pinion.spi.http.Exchange;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -71,6 +74,9 @@ public final class Console {
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
     volatile List<HttpListening> listening = List.of();
 
+    @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
+    volatile List<Authenticator> authenticators = List.of();
+
     /** Waits for the REST API. */
     @Activate
     public Console(BundleContext context, Map<String, Object> section, @Reference Executors executors) {
@@ -86,7 +92,8 @@ public final class Console {
         all.add(new Route("Stuck", "GET", "/ui/api/stuck", new Stuck(parts, executors, workers)::answer));
         all.add(new Route("Members", "GET", "/ui/api/members", new MembersRoute(parts)::answer));
         all.addAll(new SettingsRoutes(parts, this::rules).routes());
-        all.addAll(new Pages(Pages.source(context)).routes());
+        all.add(new Route("SignIn", "GET", "/ui/api/sign-in", Route.Access.ANYONE, this::offerSignIn));
+        all.addAll(new Pages(new ConsoleFiles(context)).routes());
         this.routes = List.copyOf(all);
         rest.listen(() -> lane.executeAlways(this::follow));
         new PendingStart("org.pinion.api.webui").during(context, lane, this::follow);
@@ -100,6 +107,16 @@ public final class Console {
 
     private ConsoleSettings.Rules rules(Caller caller) {
         return settings.rules(caller);
+    }
+
+    private CompletionStage<Void> offerSignIn(Exchange exchange) {
+        HttpApi api = rest.get();
+        return SignInOffer.of(
+                        api.access().authentication(),
+                        !api.settings().credentials().isEmpty(),
+                        authenticators.stream().filter(Authenticator::isInUse).map(Authenticator::name).toList(),
+                        exchange.request().header("authorization").isPresent())
+                .send(exchange);
     }
 
     private void follow() {

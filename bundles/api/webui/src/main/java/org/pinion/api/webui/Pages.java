@@ -20,6 +20,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,21 +38,16 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.http.Route.Access;
 
-/** The console's files, for anyone: they are the same in every peer and know nothing of it. Any thread. */
+/** Serves the console's files, which hold nothing of the cluster, to anyone, and the list of views to users. Thread-safe. */
 final class Pages {
-    /**
-     * Framework property with a folder to serve the files from, read for every request: for people who change the console
-     * while a peer runs.
-     */
-    private static final String FOLDER = "pinion.webui.folder";
-
     private static final String START = "index.html";
-    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]*\\.[a-z0-9]+");
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8",
+            "json", "application/json",
+            "png", "image/png",
             "svg", "image/svg+xml",
             "webmanifest", "application/manifest+json");
 
@@ -64,74 +61,50 @@ final class Pages {
                     + " connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
                     + " require-trusted-types-for 'script'; trusted-types 'none'";
 
-    private final Source source;
-    private final Map<String, Page> kept = new ConcurrentHashMap<>();
+    private final ConsoleFiles files;
 
-    /** Where files come from. */
-    interface Source {
-        /** A file, or null if there is none of that name. */
-        byte @Nullable [] read(String name) throws IOException;
-
-        /** Whether it may be another one the next time. */
-        boolean changes();
+    Pages(ConsoleFiles files) {
+        this.files = files;
     }
 
-    private record Page(byte[] plain, byte[] packed, String tag) {}
-
-    Pages(Source source) {
-        this.source = source;
-    }
-
-    /** The bundle's own files, or those of the folder that the framework names. */
-    static Source source(BundleContext context) {
-        String folder = context.getProperty(FOLDER);
-        return folder == null || folder.isEmpty() ? new Own() : new Folder(Path.of(folder));
-    }
-
-    private static final class Own implements Source {
-        @Override
-        public byte @Nullable [] read(String name) throws IOException {
-            try (InputStream in = Pages.class.getResourceAsStream("pages/" + name)) {
-                return in == null ? null : in.readAllBytes();
-            }
-        }
-
-        @Override
-        public boolean changes() {
-            return false;
-        }
-    }
-
-    private record Folder(Path folder) implements Source {
-        @Override
-        public byte @Nullable [] read(String name) throws IOException {
-            Path file = folder.resolve(name);
-            return Files.isRegularFile(file) ? Files.readAllBytes(file) : null;
-        }
-
-        @Override
-        public boolean changes() {
-            return true;
-        }
-    }
-
+    /** The last route also matches {@code /ui/api/NAME}, so these come after all others. */
     List<Route> routes() {
         return List.of(
-                new Route("Console", "GET", "/ui", Access.ANYONE, exchange -> answer(exchange, START)),
-                new Route(
-                        "ConsoleFile",
-                        "GET",
-                        "/ui/{name}",
-                        Access.ANYONE,
-                        exchange -> answer(exchange, exchange.request().variable("name"))));
+                new Route("Views", "GET", "/ui/api/views", this::views),
+                new Route("Console", "GET", "/ui", Access.ANYONE, exchange -> answer(exchange, ConsoleFiles.OWN, START)),
+                new Route("ConsoleFile", "GET", "/ui/{name}", Access.ANYONE,
+                        exchange -> answer(exchange, ConsoleFiles.OWN, exchange.request().variable("name"))),
+                new Route("ContributedFile", "GET", "/ui/{bundle}/{name}", Access.ANYONE,
+                        exchange -> answer(exchange, exchange.request().variable("bundle"), exchange.request().variable("name"))));
     }
 
-    private CompletionStage<Void> answer(Exchange exchange, String name) {
-        Page page = find(name);
+    /** Each descriptor is sent as a string, so that a malformed one costs only its own views. */
+    private CompletionStage<Void> views(Exchange exchange) {
+        List<String> owners = new ArrayList<>(files.contributors().keySet());
+        owners.add(0, ConsoleFiles.OWN);
+        return Json.answer(exchange, out -> {
+            out.writeArrayFieldStart("bundles");
+            for (String owner : owners) {
+                out.writeStartObject();
+                out.writeStringField("name", owner);
+                try {
+                    ConsoleFiles.Content descriptor = files.find(owner, ConsoleFiles.DESCRIPTOR);
+                    out.writeStringField("descriptor", descriptor == null ? "[]" : new String(descriptor.plain(), StandardCharsets.UTF_8));
+                } catch (IOException e) {
+                    out.writeStringField("error", e.toString());
+                }
+                out.writeEndObject();
+            }
+            out.writeEndArray();
+        });
+    }
+
+    private CompletionStage<Void> answer(Exchange exchange, String owner, String name) throws IOException {
+        ConsoleFiles.Content page = files.find(owner, name);
         if (page == null) {
-            throw new ClusterException(ErrorCode.NOT_FOUND, "the console has no file " + name);
+            throw new ClusterException(ErrorCode.NOT_FOUND, "the console has no file " + (owner.isEmpty() ? name : owner + "/" + name));
         }
-        exchange.header("ETag", page.tag)
+        exchange.header("ETag", page.tag())
                 .header("Cache-Control", "no-cache")
                 .header("Vary", "Accept-Encoding")
                 .header("Content-Security-Policy", POLICY)
@@ -140,12 +113,12 @@ final class Pages {
                 .header("Referrer-Policy", "no-referrer")
                 .header("Cross-Origin-Opener-Policy", "same-origin")
                 .header("Cross-Origin-Resource-Policy", "same-origin");
-        if (exchange.request().header("if-none-match").filter(page.tag::equals).isPresent()) {
+        if (exchange.request().header("if-none-match").filter(page.tag()::equals).isPresent()) {
             exchange.status(304);
             return CompletableFuture.completedFuture(null);
         }
         boolean packs = exchange.request().header("accept-encoding").orElse("").contains("gzip");
-        byte[] body = packs ? page.packed : page.plain;
+        byte[] body = packs ? page.packed() : page.plain();
         if (packs) {
             exchange.header("Content-Encoding", "gzip");
         }
@@ -155,39 +128,5 @@ final class Pages {
 
     private static String type(String name) {
         return TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
-    }
-
-    private @Nullable Page find(String name) {
-        Page page = kept.get(name);
-        if (page != null || !NAME.matcher(name).matches()) {
-            return page;
-        }
-        try {
-            byte[] bytes = source.read(name);
-            if (bytes == null) {
-                return null;
-            }
-            page = new Page(bytes, pack(bytes), tag(bytes));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        if (!source.changes()) {
-            kept.put(name, page);
-        }
-        return page;
-    }
-
-    private static byte[] pack(byte[] bytes) throws IOException {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
-            out.write(bytes);
-        }
-        return packed.toByteArray();
-    }
-
-    private static String tag(byte[] bytes) {
-        CRC32C sum = new CRC32C();
-        sum.update(bytes);
-        return "W/\"" + Long.toHexString(sum.getValue()) + '-' + Integer.toHexString(bytes.length) + '"';
     }
 }

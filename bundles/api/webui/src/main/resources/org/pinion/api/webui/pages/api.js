@@ -12,40 +12,21 @@
  * limitations under the License.
  */
 
-/* Requests to the peer that served this page, and to nobody else. */
+/* Requests to the peer that served this page, and to nobody else. They carry the console's session, never the browser's own credentials. */
+
+import {authorization, inOneTab, storedSession, storeSession} from './session.js';
 
 const ROOT = new URL('..', import.meta.url);
-const KEPT = 'pinion.session';
 const TOKEN_HOURS = 12;
 /** An issuer's token is refreshed this long before it expires. */
 const REFRESH_MARGIN_MILLIS = 20_000;
 /* Pages of other origins cannot send this header, so it identifies the console behind a proxy that rewrites Host. */
 const SAME_ORIGIN = {'X-Pinion-Same-Origin': '1'};
 
-/* The browser's own credentials are never sent: who signs in does it here, and can sign out. The session ends with the tab. */
-let session = read();
-let renewed = 0;
 let signIn = null;
 let asking = null;
 let refreshing = null;
 let compare = () => {};
-
-function read() {
-  try {
-    return JSON.parse(sessionStorage.getItem(KEPT));
-  } catch {
-    return null;
-  }
-}
-
-function keep(value) {
-  session = value;
-  if (value) {
-    sessionStorage.setItem(KEPT, JSON.stringify(value));
-  } else {
-    sessionStorage.removeItem(KEPT);
-  }
-}
 
 /** Takes what asks people for their credentials; it resolves when they have signed in. */
 export function whenSignedOut(ask) {
@@ -53,16 +34,16 @@ export function whenSignedOut(ask) {
 }
 
 export function user() {
-  return session?.user ?? null;
+  return storedSession()?.user ?? null;
 }
 
 /** @returns {'password' | 'token' | 'issuer' | null} how the user has signed in */
 export function signInMethod() {
-  return session && (session.method ?? 'password');
+  return storedSession()?.method ?? null;
 }
 
 export function signOut() {
-  keep(null);
+  storeSession(null);
 }
 
 /** Takes what finds out whether the peer is still of the version that this page is from. */
@@ -99,6 +80,10 @@ function basic(name, password) {
   return `Basic ${btoa(String.fromCharCode(...text))}`;
 }
 
+function unreachable(error) {
+  throw error.name === 'AbortError' ? error : new ApiError(0, 'The peer is unreachable. Check that it is running.');
+}
+
 async function failure(response) {
   const text = await response.text();
   let message = text;
@@ -110,11 +95,20 @@ async function failure(response) {
   return new ApiError(response.status, message || `the peer answered ${response.status}`);
 }
 
+/** Exchanges a password, or the token that it gave, for a session. That is renewed after a quarter of its life. */
+async function passwordSession(name, credential) {
+  const {token} = await callOpenly(`token?expire-in=${TOKEN_HOURS}h`, {}, {Authorization: credential});
+  const life = TOKEN_HOURS * 3_600_000;
+  return {user: name, method: 'password', authorization: `Bearer ${token}`, refreshAt: Date.now() + life / 4, expiresAt: Date.now() + life};
+}
+
 /**
- * Signs in. The peer gives a token for it; where a proxy in front wants the password and the peer has no users, name and
- * password go with each request.
+ * Signs in with a password. If only a proxy in front of the peer wants it, it goes with each request.
+ * @param {string} name
+ * @param {string} password
+ * @param {boolean} mayBeProxys whether the peer is not known to check passwords itself
  */
-export async function enter(name, password) {
+export async function enter(name, password, mayBeProxys) {
   if (password.startsWith('pinion_')) {
     // The API takes a token in place of a password, too. A real password may begin like one.
     const isToken = await enterWithToken(password).then(() => true, () => false);
@@ -122,20 +116,18 @@ export async function enter(name, password) {
       return;
     }
   }
-  const authorization = basic(name, password);
-  const response = await fetch(address('token', {'expire-in': `${TOKEN_HOURS}h`}), {
-    method: 'POST', credentials: 'omit', headers: {...SAME_ORIGIN, Authorization: authorization},
-  });
-  if (response.ok) {
-    keep({user: name, authorization: `Bearer ${(await response.json()).token}`});
-  } else {
-    const known = await fetch(address('version'), {credentials: 'omit', headers: {Authorization: authorization}});
-    if (!known.ok) {
-      throw new ApiError(known.status, known.status === 401 ? 'Name or password is wrong.' : (await failure(known)).message);
-    }
-    keep({user: name, authorization});
+  const credential = basic(name, password);
+  try {
+    storeSession(await passwordSession(name, credential).catch(async (error) => {
+      if (!mayBeProxys) {
+        throw error;
+      }
+      await callOpenly('version', undefined, {Authorization: credential});
+      return {user: name, method: 'password', authorization: credential};
+    }));
+  } catch (error) {
+    throw error.status === 401 ? new ApiError(401, 'Name or password is wrong.') : error;
   }
-  renewed = Date.now();
 }
 
 /**
@@ -143,13 +135,13 @@ export async function enter(name, password) {
  * @param {string} path
  * @param {object} [json] the body of a POST; without it the request is a GET
  * @param {Record<string, string>} [more] headers
- * @returns {Promise<object>}
+ * @returns {Promise<any>}
  */
 export async function callOpenly(path, json, more) {
   const response = await fetch(address(path), {
     credentials: 'omit', cache: 'no-store', headers: {...SAME_ORIGIN, ...(json && {'Content-Type': 'application/json'}), ...more},
     ...(json && {method: 'POST', body: JSON.stringify(json)}),
-  });
+  }).catch(unreachable);
   if (!response.ok) {
     throw await failure(response);
   }
@@ -165,79 +157,102 @@ export async function enterWithToken(token, more) {
   if (!/^[!-~]+$/.test(token)) {
     throw new ApiError(401, 'A token has no spaces or special characters.');
   }
-  const authorization = `Bearer ${token}`;
-  const caller = await callOpenly('whoami', undefined, {Authorization: authorization});
-  keep({user: caller.user || 'operator', authorization, method: 'token', ...more});
+  const credential = `Bearer ${token}`;
+  const caller = await callOpenly('whoami', undefined, {Authorization: credential});
+  storeSession({user: caller.user || 'operator', authorization: credential, method: 'token', ...more});
+}
+
+/** Exchanges a code or a refresh token for the issuer's token and the other fields of a session. */
+async function askIssuer(grant) {
+  const {token, expires_in: seconds, refresh_token: next} = await callOpenly('oidc/token', grant);
+  const refreshToken = next || grant.refresh_token;
+  const refreshAt = refreshToken ? Date.now() + Math.max(seconds * 500, seconds * 1000 - REFRESH_MARGIN_MILLIS) : undefined;
+  return {token, method: 'issuer', issuerName: grant.name, refreshToken, refreshAt, expiresAt: Date.now() + seconds * 1000};
 }
 
 /**
  * Signs in with the OpenID Connect issuer.
- * @param {Record<string, string>} grant the issuer's name, and the code with its verifier and redirect URI, or a refresh token
+ * @param {Record<string, string>} grant the issuer's name, and the code with its verifier and redirect URI
  */
 export async function enterWithIssuer(grant) {
-  const {token, expires_in: seconds, refresh_token: next} = await callOpenly('oidc/token', grant);
-  const refreshAt = Date.now() + Math.max(seconds * 500, seconds * 1000 - REFRESH_MARGIN_MILLIS);
-  await enterWithToken(token, {method: 'issuer', issuerName: grant.name, refreshToken: next || grant.refresh_token, refreshAt});
+  const {token, ...fields} = await askIssuer(grant);
+  await enterWithToken(token, fields);
 }
 
-/** Replaces an issuer's token that is about to expire. Requests share one refresh, because a refresh token may work only once. */
+function isRefreshDue() {
+  const session = storedSession();
+  return Date.now() >= session?.refreshAt && Boolean(session.refreshToken || authorization());
+}
+
+async function refresh() {
+  const old = storedSession();
+  let next;
+  try {
+    if (old.method === 'issuer') {
+      const {token, ...fields} = await askIssuer({name: old.issuerName, refresh_token: old.refreshToken});
+      next = {...old, ...fields, authorization: `Bearer ${token}`};
+    } else {
+      next = await passwordSession(old.user, old.authorization);
+    }
+  } catch ({status}) {
+    next = {...old, refreshAt: status === 401 ? undefined : Date.now() + REFRESH_MARGIN_MILLIS / 4};
+  }
+  // The user may have signed out meanwhile.
+  storedSession()?.authorization === old.authorization && storeSession(next);
+}
+
+/** Replaces a token before it expires. All requests and tabs share one refresh, because a refresh token may work only once. */
 export async function refreshIfDue() {
-  if (session?.refreshToken && Date.now() >= session.refreshAt) {
-    refreshing ??= enterWithIssuer({name: session.issuerName, refresh_token: session.refreshToken})
-        .catch(({status}) => session && keep({...session, refreshAt: Date.now() + REFRESH_MARGIN_MILLIS / 4, ...(status === 401 && {refreshToken: ''})}))
-        .finally(() => {
-          refreshing = null;
-        });
+  if (isRefreshDue()) {
+    refreshing ??= inOneTab(async () => isRefreshDue() && refresh()).finally(() => {
+      refreshing = null;
+    });
     await refreshing;
   }
 }
 
-/** Another token before this one ends, so that who works here is not signed out. */
-async function renew() {
-  if (signInMethod() !== 'password' || !session.authorization.startsWith('Bearer') || Date.now() - renewed < TOKEN_HOURS * 900_000) {
-    return;
-  }
-  renewed = Date.now();
-  const response = await fetch(address('token', {'expire-in': `${TOKEN_HOURS}h`}), {
-    method: 'POST', credentials: 'omit', headers: headers(),
-  });
-  if (response.ok) {
-    keep({...session, authorization: `Bearer ${(await response.json()).token}`});
-  }
-}
-
 export function headers(more) {
-  return {...SAME_ORIGIN, ...(session && {Authorization: session.authorization}), ...more};
+  const credential = authorization();
+  return {...SAME_ORIGIN, ...(credential && {Authorization: credential}), ...more};
 }
 
-/** Asks people to sign in, once for all requests that need it. */
+/** Ends the session, whose credential was refused or has expired, and asks for another. All requests wait for the same dialog. */
 export async function askToSignIn() {
-  asking ??= signIn(session !== null).finally(() => {
-    asking = null;
-  });
+  if (!asking) {
+    const ended = storedSession();
+    ended && storeSession({user: ended.user, method: ended.method});
+    asking = signIn(ended !== null).finally(() => {
+      asking = null;
+    });
+  }
   await asking;
 }
 
+/** Asks for a sign-in if requests would be refused without one. A refused request would be written to the audit log. */
+export async function signInIfRequired() {
+  await asking;
+  await refreshIfDue();
+  if (authorization()) {
+    return;
+  }
+  const offer = await callOpenly('ui/api/sign-in').catch(() => null);
+  if (offer?.required && !authorization()) {
+    await askToSignIn();
+  }
+}
+
 /**
- * Sends a request and gives the response when it went well.
- *
- * @param options method, query, body, headers, signal
+ * Sends a request, and returns the response if it has succeeded.
+ * @param {string} path
+ * @param {RequestInit & {query?: Record<string, unknown> | null}} [options]
+ * @returns {Promise<Response>}
  */
 export async function send(path, options) {
   const {query, headers: more, ...rest} = options ?? {};
-  renew().catch(() => {});
   for (;;) {
-    await refreshIfDue();
-    const used = session;
-    let response;
-    try {
-      response = await fetch(address(path, query), {credentials: 'omit', cache: 'no-store', headers: headers(more), ...rest});
-    } catch (error) {
-      if (error.name === 'AbortError') {
-        throw error;
-      }
-      throw new ApiError(0, 'The peer is unreachable. Check that it is running.');
-    }
+    await (storedSession() ? signInIfRequired() : asking);
+    const used = authorization();
+    const response = await fetch(address(path, query), {credentials: 'omit', cache: 'no-store', headers: headers(more), ...rest}).catch(unreachable);
     if (response.ok) {
       return response;
     }
@@ -245,19 +260,29 @@ export async function send(path, options) {
       response.status === 404 && path.startsWith('ui/') && strange();
       throw await failure(response);
     }
-    if (used === session) {
+    if (used === authorization()) {
       await askToSignIn();
     }
   }
 }
 
-/** One JSON document; null when there is none. */
+/**
+ * @param {string} path
+ * @param {Record<string, unknown> | null} [query]
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<any>} one JSON document; null if there is none
+ */
 export async function get(path, query, signal) {
   const response = await send(path, {query, signal});
   return response.status === 204 ? null : response.json();
 }
 
-/** Sends JSON, or nothing, and gives the answer. */
+/**
+ * Sends JSON, or no body.
+ * @param {string} path
+ * @param {{query?: Record<string, unknown>, json?: unknown, method?: string}} [options]
+ * @returns {Promise<any>} the response's JSON; null if there is none
+ */
 export async function post(path, {query, json, method = 'POST'} = {}) {
   const response = await send(path, {
     method, query, ...(json && {body: JSON.stringify(json), headers: {'Content-Type': 'application/json'}}),

@@ -35,7 +35,14 @@ function fill(element, attributes, children) {
   return element;
 }
 
-/** An element: h('p', {class: 'note'}, 'text', otherElement). */
+/**
+ * An element: h('p', {class: 'note'}, 'text', otherElement).
+ * @template {keyof HTMLElementTagNameMap} T
+ * @param {T} tag
+ * @param {Record<string, unknown> | null} [attributes]
+ * @param {...unknown} children
+ * @returns {HTMLElementTagNameMap[T]}
+ */
 export function h(tag, attributes, ...children) {
   return fill(document.createElement(tag), attributes, children);
 }
@@ -65,6 +72,7 @@ const ICONS = {
   account: 'M12 11.5a4 4 0 1 0 0-8 4 4 0 0 0 0 8zM4.5 21a7.5 7 0 0 1 15 0',
   audit: 'M8 5H5v16h14V5h-3M8 3h8v4H8zM9 12h6M9 16h4',
   webhooks: 'M21 3 10.5 13.5M21 3l-6.5 18-4-7.5L3 9.5z',
+  more: 'M4 7h16M4 12h16M4 17h16',
   add: 'M12 5v14M5 12h14',
   upload: 'M12 16V4M7 8.5 12 4l5 4.5M4 15v5h16v-5',
   file: 'M14 3H6v18h12V7zM14 3v4h4',
@@ -95,9 +103,9 @@ const ICONS = {
   download: 'M12 4v12M7 11.5 12 16l5-4.5M4 17v3h16v-3',
 };
 
-/** A line drawing beside words that say the same. */
+/** A line drawing beside words that say the same. It takes the name of an icon, or an SVG path on the same grid. */
 export function icon(name) {
-  return s('svg', {class: 'icon', viewBox: '0 0 24 24', 'aria-hidden': 'true'}, s('path', {d: ICONS[name]}));
+  return s('svg', {class: 'icon', viewBox: '0 0 24 24', 'aria-hidden': 'true'}, s('path', {d: ICONS[name] ?? name}));
 }
 
 /** A button with a drawing; without text it has a name for those who do not see it. */

@@ -19,8 +19,8 @@ import {get} from './api.js';
 const ROLES = ['read', 'add', 'own', 'manage', 'admin'];
 
 /**
- * The response of GET /whoami. Until the peer has answered, nothing is hidden.
- * @type {{kind: string, user: string, role: string, credential: string, sees_all_pins: boolean}}
+ * The response of GET /whoami. No view is drawn before it has arrived.
+ * @type {{kind: string, user: string, role: string, credential: string, sees_all_pins: boolean, may?: string[], attributes?: Record<string, string>}}
  */
 export const me = {kind: '', user: '', role: 'admin', credential: '', sees_all_pins: true};
 
@@ -31,7 +31,7 @@ export const me = {kind: '', user: '', role: 'admin', credential: '', sees_all_p
 export async function identify() {
   const key = () => JSON.stringify([me.kind, me.user, me.role, me.sees_all_pins]);
   const before = key();
-  Object.assign(me, await get('whoami').catch(() => null));
+  Object.assign(me, {may: []}, await get('whoami'));
   document.documentElement.dataset.lacks = ROLES.filter((role) => !hasRole(role)).join(' ');
   return key() !== before;
 }
@@ -42,4 +42,24 @@ export async function identify() {
  */
 export function hasRole(role) {
   return ROLES.indexOf(me.role) >= ROLES.indexOf(role);
+}
+
+/**
+ * @param {string} action
+ * @returns {boolean} whether GET /whoami lists it among what the user may do for themselves
+ */
+export function may(action) {
+  return me.may?.includes(action) ?? false;
+}
+
+/**
+ * @param {string} audience an item of a view's key "for"
+ * @returns {boolean}
+ */
+export function isInAudience(audience) {
+  switch (audience) {
+    case 'all-pins': return me.sees_all_pins;
+    case 'non-admin': return !hasRole('admin');
+    default: return ROLES.includes(audience) ? hasRole(audience) : may(audience.replace(/^may:/, ''));
+  }
 }

@@ -17,7 +17,7 @@
  * the page for a while the stream is closed, and goes on where it was afterwards.
  */
 
-import {eachLine, send} from './api.js';
+import {eachLine, send, signInIfRequired} from './api.js';
 
 const KEPT = 500;
 const LOOK_BACK = 300;
@@ -105,6 +105,8 @@ async function lookBack(signal) {
 }
 
 async function follow(signal) {
+  // The stream also ends when the cluster switches authentication on.
+  await signInIfRequired();
   if (!last) {
     await lookBack(signal);
   }

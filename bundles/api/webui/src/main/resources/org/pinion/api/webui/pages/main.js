@@ -14,18 +14,21 @@
 
 /* The frame around all views, and the way between them: the part of the address behind # names the view. */
 
-import {get, signOut, user, whenSignedOut, whenStrange} from './api.js';
+import {get, signInIfRequired, signOut, user, whenSignedOut, whenStrange} from './api.js';
 import {openAdd} from './add.js';
+import {every} from './cluster.js';
 import {button, h, icon, show} from './dom.js';
 import {identify, me} from './identity.js';
 import {begin, watch} from './live.js';
+import {markCurrent, navigation, showViews} from './navigation.js';
+import {authorization, whenChangedElsewhere} from './session.js';
 import {askForCredentials, returnFromIssuer} from './sign-in.js';
-import {offeredViews} from './views.js';
+import {absentView, drawView, isDeclared, offeredViews, preloadViews, refreshViews} from './views.js';
 
 const THEME = 'pinion.theme';
+const REFRESH_SECONDS = 10;
 
 const main = h('main', {id: 'main', tabindex: '-1'});
-const links = h('nav', {'aria-label': 'Views'});
 const who = h('span', {class: 'signed-in'});
 const where = h('span', {class: 'where'});
 const state = h('span', {class: 'live', role: 'status'});
@@ -63,7 +66,7 @@ function frame() {
       skip,
       h('aside', null,
           h('a', {class: 'brand', href: '#/overview'}, h('img', {src: new URL('icon.svg', import.meta.url), alt: '', width: 28, height: 28}), h('span', null, 'Pinion')),
-          links,
+          navigation,
           h('div', {class: 'foot'}, who, state, where)),
       h('div', {class: 'page'},
           h('header', {class: 'top'},
@@ -104,40 +107,67 @@ document.addEventListener('keydown', (event) => {
 
 let open = new AbortController();
 
-/** Shows the view that the address names; what the last one began ends. */
-function go() {
-  open.abort();
-  open = new AbortController();
+/** The offered views and the open one as JSON, to notice changes. */
+const shown = {views: '', view: ''};
+
+/** What the address names. A view that the user may not see leads to their home, and one that no bundle declares to none. */
+function addressed() {
   const [path, query] = location.hash.replace(/^#\/?/, '').split('?');
   const [name, ...rest] = path.split('/');
   const views = offeredViews();
-  const view = views.find((one) => one.name === name) ?? views[0];
-  const current = view.name;
-  [...links.children].forEach((link) => link.hash === `#/${current}` ? link.setAttribute('aria-current', 'page') : link.removeAttribute('aria-current'));
-  document.title = `${view.title} · Pinion`;
-  const root = h('div', {class: `view ${current}`});
-  const asked = new URLSearchParams(query);
-  search.value = (current === 'pins' && asked.get('find')) || '';
+  const view = views.find((one) => one.path === name) ?? (!name || isDeclared(name) ? views[0] : null);
+  return {name, view, rest: view?.path === name ? rest : [], query: new URLSearchParams(query)};
+}
+
+/** Shows the view that the address names; what the last one began ends. */
+async function go() {
+  if (!shown.views) {
+    return;
+  }
+  open.abort();
+  open = new AbortController();
+  const {name, view, rest, query} = addressed();
+  shown.view = JSON.stringify(view);
+  markCurrent(view?.path);
+  document.title = view ? `${view.title} · Pinion` : 'Pinion';
+  const root = h('div', {class: `view ${view?.path ?? ''}`}, !view && absentView(name));
+  search.value = (view?.path === 'pins' && query.get('find')) || '';
   show(main, root);
   scrollTo(0, 0);
-  view.draw({root, signal: open.signal, rest: (current === name ? rest : []).map(decodeURIComponent), query: asked});
+  view && await drawView(view, {root, signal: open.signal, rest: rest.map(decodeURIComponent), query});
 }
 
-/** Shows who is signed in, and the views that they may see. */
-function showIdentity() {
+/** Follows who is signed in and which views the peer has. The page is loaded anew for another user, who must not see what it holds. */
+async function refreshFrame() {
+  // A stored token may have been revoked, so only one request tries it.
+  if (await identify() && shown.views) {
+    location.reload();
+    return;
+  }
   leave.hidden = !user();
   show(who, me.user && [h('b', null, me.user), ` ${me.role}`]);
-  show(links, offeredViews().map(({name, title}) => h('a', {href: `#/${name}`}, icon(name), h('span', null, title))));
-  go();
+  await refreshViews();
+  if (!shown.views) {
+    peer().catch(() => {});
+    begin();
+  }
+  const views = offeredViews();
+  if (JSON.stringify(views) !== shown.views) {
+    shown.views = JSON.stringify(views);
+    showViews(views);
+    const {view} = addressed();
+    markCurrent(view?.path);
+    JSON.stringify(view) === shown.view ? preloadViews() : go().then(preloadViews);
+  }
 }
 
-let isStarted = false;
-
-/** The page is kept if the same user signs in again, and loaded anew for another one, who must not see what it holds. */
-async function signIn(hasEnded) {
-  await askForCredentials(hasEnded);
-  leave.hidden = false;
-  isStarted && identify().then((hasChanged) => hasChanged && location.reload());
+/** Applies a sign-in or a sign-out to a page that is already drawn. */
+function followSession() {
+  if (!user() && !leave.hidden) {
+    location.reload();
+  } else if (shown.views && authorization()) {
+    refreshFrame().catch(() => {});
+  }
 }
 
 async function peer() {
@@ -158,18 +188,21 @@ async function peer() {
 
 async function start() {
   await returnFromIssuer();
-  await identify();
-  isStarted = true;
   addEventListener('hashchange', go);
   addEventListener('pagehide', () => open.abort());
-  addEventListener('pageshow', (event) => event.persisted && go());
-  showIdentity();
-  // A peer that was still starting could not say who is signed in.
-  watch((now) => now === 'live' && !me.kind && identify().then((hasChanged) => hasChanged && showIdentity()));
-  peer().catch(() => {});
-  begin();
+  addEventListener('pageshow', (event) => {
+    if (event.persisted) {
+      followSession();
+      go();
+    }
+  });
+  whenChangedElsewhere(followSession);
+  // The first view replaces this element, and reports failures itself.
+  const problem = main.appendChild(h('div'));
+  const refresh = every(new AbortController().signal, REFRESH_SECONDS, () => signInIfRequired().then(refreshFrame), problem);
+  watch((now) => now === 'live' && refresh());
 }
 
-whenSignedOut(signIn);
+whenSignedOut((hasEnded) => askForCredentials(hasEnded).then(followSession));
 frame();
 start();

@@ -16,6 +16,7 @@
 
 import {callOpenly, enter, enterWithIssuer, enterWithToken, signInMethod, user} from './api.js';
 import {button, h, show} from './dom.js';
+import {authorization, whenChangedElsewhere} from './session.js';
 import {sentence} from './text.js';
 
 /** Holds the state and the PKCE verifier while the browser is at the issuer. */
@@ -58,16 +59,31 @@ export async function returnFromIssuer() {
   }
 }
 
+/** @returns {Promise<{ways: string[], issuers: {name: string, issuer: string}[], mayBeProxys: boolean}>} how this cluster lets users sign in */
+async function findWays() {
+  const offer = await callOpenly('ui/api/sign-in').catch(() => ({}));
+  const {issuer, sign_in: isOffered, others = []} = offer.issuers ? await callOpenly('oidc').catch(() => ({})) : {};
+  const issuers = isOffered ? [{name: '', issuer}, ...others] : others;
+  // If the peer itself asks for nothing, the refusal may be a proxy's.
+  const mayBeProxys = !offer.required && !offer.passwords && !offer.tokens && !offer.issuers;
+  const takesTokens = offer.tokens || (issuers.length === 0 && (offer.issuers || !offer.passwords));
+  return {ways: [(offer.passwords || mayBeProxys) && 'password', takesTokens && 'token'].filter(Boolean), issuers, mayBeProxys};
+}
+
 /**
  * Asks for credentials. The page behind the dialog stays as it is, so that nothing is lost when a session ends.
  * @param {boolean} hasEnded whether the user was signed in
- * @returns {Promise<void>} when the user has signed in
+ * @returns {Promise<void>} when the user has signed in, in this tab or another
  */
 export async function askForCredentials(hasEnded) {
   // The cluster's first token switches authentication on, and must not be covered before it has been copied.
   const firstToken = document.querySelector('dialog.first-token[open]');
   firstToken && await new Promise((resolve) => firstToken.addEventListener('close', resolve));
 
+  const {ways, issuers, mayBeProxys} = await findWays();
+  if (authorization()) {
+    return;
+  }
   const wrong = h('p', {class: 'wrong break', role: 'alert'}, issuerFailure);
   issuerFailure = '';
   const attempt = async (control, step) => {
@@ -80,14 +96,11 @@ export async function askForCredentials(hasEnded) {
     return succeeded;
   };
   const fields = h('div', {class: 'options'});
-  callOpenly('oidc').then(({issuer, sign_in: isOffered, others = []}) => {
-    for (const one of isOffered ? [{name: '', issuer}, ...others] : others) {
-      const control = button(`Sign in with ${one.name || new URL(one.issuer).host}`, {onclick: () => attempt(control, () => leaveForIssuer(one))});
-      fields.before(control);
-    }
-  }, () => {});
+  const issuerButtons = issuers.map((one) => button(`Sign in with ${one.name || new URL(one.issuer).host}`, {
+    kind: ways.length === 0 && 'primary', onclick: (event) => attempt(event.currentTarget, () => leaveForIssuer(one)),
+  }));
 
-  let usesToken = signInMethod() === 'token';
+  let usesToken = (ways.includes(signInMethod()) ? signInMethod() : ways[0]) === 'token';
   const other = button('', {kind: 'quiet', onclick: () => {
     usesToken = !usesToken;
     wrong.textContent = '';
@@ -108,15 +121,20 @@ export async function askForCredentials(hasEnded) {
   const form = h('form', null,
       h('img', {src: new URL('icon.svg', import.meta.url), alt: '', width: 44, height: 44}),
       h('h1', null, hasEnded ? 'Your session has ended' : 'Sign in to this cluster'),
-      fields, wrong, submit, other);
+      issuerButtons, ways.length > 0 && fields, wrong, ways.length > 0 && submit, ways.length > 1 && other);
   const box = h('dialog', {class: 'signin', 'aria-label': 'Sign in', oncancel: (event) => event.preventDefault()}, form);
+  // A second Escape closes a dialog in any case, and all requests wait for this one.
+  box.addEventListener('close', () => box.isConnected && box.showModal());
   document.body.append(box);
   box.showModal();
   showFields();
-  await new Promise((resolve) => form.addEventListener('submit', async (event) => {
+  const done = new AbortController();
+  whenChangedElsewhere(() => authorization() && done.abort(), done.signal);
+  form.addEventListener('submit', async (event) => {
     event.preventDefault();
     const {token, name, password} = Object.fromEntries(new FormData(form));
-    await attempt(submit, () => usesToken ? enterWithToken(token.trim()) : enter(name, password)) && resolve();
-  }));
+    await attempt(submit, () => usesToken ? enterWithToken(token.trim()) : enter(name, password, mayBeProxys)) && done.abort();
+  });
+  await new Promise((resolve) => done.signal.addEventListener('abort', resolve));
   box.remove();
 }
