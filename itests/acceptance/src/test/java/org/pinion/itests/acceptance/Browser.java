@@ -91,7 +91,7 @@ final class Browser implements AutoCloseable {
         return driver;
     }
 
-    /** Opens the console of the peer at a port, in a new tab that knows nothing of earlier ones. */
+    /** Opens the console of the peer at a port as a new page; a sign-in is kept. */
     void open(int port, String view) {
         open("http://127.0.0.1:" + port, view);
     }

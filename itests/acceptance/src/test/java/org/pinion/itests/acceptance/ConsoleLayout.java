@@ -52,14 +52,33 @@ final class ConsoleLayout {
 
     private ConsoleLayout() {}
 
+    static void setWidth(Browser browser, int width) {
+        browser.driver().executeCdpCommand("Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    /** The words of the page's first table that span several lines. */
+    static List<?> brokenWords(Browser browser) {
+        return (List<?>) browser.run("""
+                const broken = [];
+                const texts = document.createTreeWalker(document.querySelector('tbody'), NodeFilter.SHOW_TEXT);
+                while (texts.nextNode()) {
+                  for (const word of texts.currentNode.data.matchAll(/\\S+/g)) {
+                    const range = document.createRange();
+                    range.setStart(texts.currentNode, word.index);
+                    range.setEnd(texts.currentNode, word.index + word[0].length);
+                    if (new Set([...range.getClientRects()].map((line) => line.top)).size > 1) broken.push(word[0]);
+                  }
+                }
+                return broken;
+                """);
+    }
+
     /** Opens all disclosures, and fails if anything overflows or lacks a name. It leaves the desktop's width. */
     static void assertFits(Browser browser, String view) {
         List<String> faults = new ArrayList<>();
         for (int width : List.of(360, 1360)) {
-            browser.driver()
-                    .executeCdpCommand(
-                            "Emulation.setDeviceMetricsOverride",
-                            Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+            setWidth(browser, width);
             browser.run("document.querySelectorAll('details').forEach((one) => one.open = true)");
             ((List<?>) browser.run(FAULTS)).forEach(fault -> faults.add("at " + width + " px, " + fault));
         }

@@ -121,6 +121,10 @@ class ConsoleTest {
                     .as(view)
                     .isEqualTo(0L);
         }
+        assertThat(browser.find("aside nav").getText().lines()).containsExactly("Overview", "Pins", "Names", "Peers", "More");
+        browser.control("More").click();
+        browser.control("Metrics").click();
+        browser.awaitText("main h1", "Metrics");
         browser.resize(1360, 900);
         browser.assertAskedNobodyElse();
         assertThat(browser.complaints()).isEmpty();
@@ -316,16 +320,22 @@ class ConsoleTest {
     void asksForThePasswordAndAgainWhenTheSessionHasEnded() throws Exception {
         String pinned = pin("for those who sign in");
         browser.open(guarded.apiPort(), "pins/" + pinned);
+        assertThat(browser.find(".signin").getText()).doesNotContain("token");
         signIn("wrong");
         browser.awaitText(".wrong", "wrong");
         browser.find("[name=password]").clear();
         signIn(PASSWORD);
         browser.awaitText("h1", "for those who sign in");
-        browser.run("const kept = JSON.parse(sessionStorage['pinion.session']); kept.authorization += 'x';"
-                + "sessionStorage['pinion.session'] = JSON.stringify(kept); location.reload()");
+        browser.run("const kept = JSON.parse(localStorage['pinion.session:/']); kept.authorization += 'x';"
+                + "localStorage['pinion.session:/'] = JSON.stringify(kept); location.reload()");
         browser.awaitText("dialog h1", "Your session has ended");
         signIn(PASSWORD);
         browser.awaitText("h1", "for those who sign in");
+        browser.run("const kept = JSON.parse(localStorage['pinion.session:/']); kept.refreshAt = 1;"
+                + "localStorage['pinion.session:/'] = JSON.stringify(kept)");
+        browser.show("peers");
+        browser.await("the token is renewed", () -> browser.run(
+                "return JSON.parse(localStorage['pinion.session:/']).refreshAt > Date.now() + 3600000 ? '' : 'not yet'").toString());
         browser.control("Sign out").click();
         browser.awaitText("dialog h1", "Sign in");
     }

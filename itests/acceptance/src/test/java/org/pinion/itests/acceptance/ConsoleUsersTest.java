@@ -16,6 +16,11 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.openqa.selenium.WindowType;
+import java.util.jar.Manifest;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -69,6 +74,7 @@ class ConsoleUsersTest {
         browser.control("Cancel").click();
         browser.control("New token for root").click();
         admin = finishToken("console");
+        browser.awaitText("dialog h1", "Sign in");
     }
 
     @AfterAll
@@ -98,15 +104,15 @@ class ConsoleUsersTest {
     }
 
     private static void openSignedOut(String view) {
+        browser.driver().get(origin() + "/ui/icon.svg");
+        // Closing the browser does the same.
+        browser.driver().manage().deleteAllCookies();
         browser.open(origin(), view);
-        browser.run("sessionStorage.clear()");
-        browser.driver().navigate().refresh();
         browser.awaitText("dialog h1", "Sign in");
     }
 
     private static void signIn(TokenClient client, String view) {
         openSignedOut(view);
-        browser.control("Use a token").click();
         browser.find("[name=token]").sendKeys(client.token(), Keys.ENTER);
     }
 
@@ -115,6 +121,91 @@ class ConsoleUsersTest {
                         "return [...document.querySelectorAll(arguments[0])].filter((one) => one.checkVisibility()).map((one) => one.textContent)",
                         css))
                 .stream().map(String::valueOf).toList();
+    }
+
+    private static String refusals() throws Exception {
+        return admin.require(peer, "GET", "/audit?result=refused&limit=0");
+    }
+
+    @Test
+    void aSignInAndASignOutHoldForAllTabsAndNothingIsRefused() throws Exception {
+        browser.driver().get("about:blank");
+        String before = refusals();
+        openSignedOut("users");
+        assertThat(browser.find(".signin").getText()).contains("Token").doesNotContainIgnoringCase("password");
+        String first = browser.driver().getWindowHandle();
+        browser.driver().switchTo().newWindow(WindowType.TAB);
+        browser.open(origin(), "audit");
+        browser.find("[name=token]").sendKeys(admin.token(), Keys.ENTER);
+        browser.awaitText("main h1", "Audit");
+        browser.driver().close();
+        browser.driver().switchTo().window(first);
+        browser.awaitText("main h1", "Users");
+
+        browser.driver().switchTo().newWindow(WindowType.TAB);
+        browser.open(origin(), "pins");
+        browser.control("Sign out").click();
+        browser.awaitText("dialog h1", "Sign in");
+        browser.driver().close();
+        browser.driver().switchTo().window(first);
+        browser.awaitText("dialog h1", "Sign in");
+
+        assertThat(shown("main h1")).isEmpty();
+        assertThat(refusals()).isEqualTo(before);
+    }
+
+    @Test
+    void theAuditTableBreaksNoWords() throws Exception {
+        admin.send(peer, "DELETE", "/pins/bafybeigdyrzt5sfp7udm7hu76uh7y26nf3efuylqabf3oclgtqy55fbzdi");
+        admin.require(peer, "POST", "/users/somebody-with-a-rather-long-name");
+        signIn(admin, "audit");
+        browser.awaitText("[aria-label=Entries]", "somebody-with-a-rather-long-name");
+        for (int width : List.of(360, 900, 1360)) {
+            ConsoleLayout.setWidth(browser, width);
+            assertThat(ConsoleLayout.brokenWords(browser)).as("at %d px", width).isEmpty();
+        }
+        ConsoleLayout.assertFits(browser, "audit");
+    }
+
+    @Test
+    void viewsComeAndGoWithTheirBundlesAndAFaultyOneHarmsNoOther() throws Exception {
+        signIn(admin, "hello");
+        browser.awaitText("main", "This peer has no view");
+        Path malformed = deploy("malformed", "[{", "");
+        Path hello = deploy("hello", """
+                [{"path": "hello", "title": "Hello", "module": "view.js"},
+                 {"path": "pins", "title": "Taken", "module": "view.js", "order": 1},
+                 {"path": "maintenance/storage", "title": "Storage", "module": "view.js", "export": "absent"}]""", """
+                import {h} from '../dom.js';
+                export default ({root}) => root.append(h('h1', null, 'From a bundle'));""");
+        browser.awaitText("main h1", "From a bundle");
+        assertThat(shown("nav a")).contains("Hello", "Pins").doesNotContain("Taken");
+        browser.await("the descriptor is reported",
+                () -> browser.complaints().toString().contains("bundle malformed is ignored") ? "" : "not yet");
+        browser.show("maintenance/storage");
+        browser.awaitText(".failure", "view.js exports no function");
+        browser.find("[aria-label=Usage] table");
+
+        browser.show("hello");
+        peer.service("shell", "-c", "bundle:stop -f org.pinion.webhooks").expectSuccess();
+        Files.delete(malformed);
+        Files.delete(hello);
+        browser.awaitText("main", "This peer has no view");
+        assertThat(shown("nav a")).contains("Audit").doesNotContain("Hello", "Webhooks");
+    }
+
+    private static Path deploy(String name, String descriptor, String module) throws IOException {
+        Manifest manifest = new Manifest();
+        Map.of("Manifest-Version", "1.0", "Bundle-ManifestVersion", "2", "Bundle-SymbolicName", name)
+                .forEach(manifest.getMainAttributes()::putValue);
+        Path jar = folder.resolve(name + ".jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+            out.putNextEntry(new JarEntry("OSGI-INF/console/views.json"));
+            out.write(descriptor.getBytes(StandardCharsets.UTF_8));
+            out.putNextEntry(new JarEntry("OSGI-INF/console/view.js"));
+            out.write(module.getBytes(StandardCharsets.UTF_8));
+        }
+        return Files.move(jar, Files.createDirectories(peer.folder().resolve("deploy")).resolve(name + ".jar"));
     }
 
     @Test
@@ -206,6 +297,7 @@ class ConsoleUsersTest {
                     peer::log);
 
             openSignedOut("account");
+            String before = refusals();
             browser.control("Sign in with staff").click();
             browser.control("ada").click();
             browser.awaitText("main", "You are signed in as oidc-staff:ada with the role own");
@@ -215,6 +307,7 @@ class ConsoleUsersTest {
             browser.show("pins");
             browser.awaitText("main", "Nothing is pinned yet");
             assertThat(shown("dialog")).isEmpty();
+            assertThat(refusals()).isEqualTo(before);
             openSignedOut("pins");
         }
         try (ForeignProcess restarted = startIssuer(home, port)) {

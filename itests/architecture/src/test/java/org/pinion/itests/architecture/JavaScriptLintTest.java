@@ -17,6 +17,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.io.TempDir;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.NodePackages;
 import org.pinion.itests.testkit.Program;
 
-/** Runs ESLint, as etc/build/eslint configures it, on the scripts that etc/build/lint-exempt.txt does not list. */
+/** Runs ESLint and TypeScript's checker, as etc/build/eslint configures them, on the scripts that are not exempt. */
 class JavaScriptLintTest {
     private static final Path INSTALLED = Bundles.ROOT.resolve("itests/architecture/target/eslint");
 
@@ -38,7 +39,7 @@ class JavaScriptLintTest {
     static void installEslint() throws IOException {
         NodePackages.nodeOrSkip("ESLint");
         Files.createDirectories(INSTALLED);
-        for (String file : List.of("package.json", "package-lock.json", "eslint.config.mjs")) {
+        for (String file : List.of("package.json", "package-lock.json", "eslint.config.mjs", "typecheck.mjs")) {
             Files.copy(
                     Bundles.ROOT.resolve("etc/build/eslint").resolve(file), INSTALLED.resolve(file), REPLACE_EXISTING);
         }
@@ -69,6 +70,30 @@ class JavaScriptLintTest {
 
         assertThat(result.exitCode()).as(result.err()).isEqualTo(1);
         assertThat(result.out()).contains("no-undef", "jsdoc/require-param", "jsdoc/require-returns");
+    }
+
+    @Test
+    void newScriptsAgreeWithTheirTypes() {
+        Program.Result result = typecheck();
+
+        assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+    }
+
+    @Test
+    void aContributedViewThatMisusesASharedModuleIsRefused(@TempDir Path folder) throws IOException {
+        Path script = Files.createDirectories(folder.resolve("OSGI-INF/console")).resolve("new.js");
+        Files.writeString(script, "import {hasRole} from '../identity.js';\nhasRole(1);\n");
+
+        Program.Result result = typecheck(script.toString());
+
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(1);
+        assertThat(result.out()).contains("'number' is not assignable to parameter of type 'string'");
+    }
+
+    private static Program.Result typecheck(String... scripts) {
+        List<String> command = new ArrayList<>(List.of("node", INSTALLED.resolve("typecheck.mjs").toString()));
+        command.addAll(List.of(scripts));
+        return Program.run(Map.of(), Bundles.ROOT, InputStream.nullInputStream(), command);
     }
 
     private static Program.Result eslint(String input, String... arguments) {

@@ -88,7 +88,7 @@ class DropInEndpointTest {
     }
 
     @Test
-    void itsJobAndTableWorkAndTheJavaClientReadsItsDocuments() throws Exception {
+    void itsJobTableAndViewWorkAndTheJavaClientReadsItsDocuments() throws Exception {
         record Notice(String text) implements Document {}
         try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
             peer.init(TestCluster.SECRET, json -> {});
@@ -109,9 +109,13 @@ class DropInEndpointTest {
                 peer.ctl("jobs", "resume", "notices.expiry").expectSuccess();
                 awaitProgress(peer, calls, List.of("1 posted"));
                 assertThat(peer.ctl("notices", "ls").expectSuccess()).isEqualTo("new\n");
+                assertThat(peer.get("/ui/api/views").body()).contains("notices.js");
+                assertThat(peer.get("/ui/notices/notices.js").body()).contains("Nothing is posted");
 
                 Files.delete(jar);
                 awaitProgress(peer, calls, List.of());
+                assertThat(peer.get("/ui/api/views").body()).doesNotContain("notices.js");
+                assertThat(peer.get("/ui/notices/notices.js").status()).isEqualTo(404);
             }
         }
     }
@@ -133,9 +137,10 @@ class DropInEndpointTest {
     @Test
     void theManualShowsTheSample() throws IOException {
         String source = Files.readString(SOURCE);
+        String view = Files.readString(Path.of("samples/notices/src/main/resources/OSGI-INF/console/notices.js"));
 
         assertThat(Files.readString(Path.of("../../docs/develop/endpoints.md")))
-                .contains(source.substring(source.indexOf("@Component")));
+                .contains(source.substring(source.indexOf("@Component")), view.substring(view.indexOf("import ")));
     }
 
     private static String shell(TestPeer peer, String line) {
@@ -183,12 +188,7 @@ class DropInEndpointTest {
 
     /** Builds the sample with javac and bnd, which is quicker than its Maven build. */
     private Path bundle(String name, Path source, Path jar) throws Exception {
-        Path classes =
-                Files.createDirectories(folder.resolve(name + "/OSGI-INF")).getParent();
-        Path settings = Path.of("samples", name, "src/main/resources/OSGI-INF/settings.json");
-        if (Files.exists(settings)) {
-            Files.copy(settings, classes.resolve("OSGI-INF/settings.json"));
-        }
+        Path classes = Files.createDirectories(folder.resolve(name));
         String classPath = System.getProperty("java.class.path");
         int code = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", "-d", classes.toString(), "-cp", classPath, source.toString());
@@ -196,6 +196,9 @@ class DropInEndpointTest {
         try (Builder builder = new Builder()) {
             builder.setClasspath(new File[] {Program.bundle("org.pinion.spi").toFile()});
             Jar content = new Jar(classes.toFile());
+            Jar resources = new Jar(Path.of("samples", name, "src/main/resources").toFile());
+            builder.addClose(resources);
+            content.addAll(resources);
             builder.setJar(content);
             builder.setProperty("Bundle-SymbolicName", name);
             builder.setProperty("-noimportjava", "true");

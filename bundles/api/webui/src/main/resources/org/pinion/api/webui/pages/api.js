@@ -180,8 +180,8 @@ export async function enterWithIssuer(grant) {
 }
 
 function isRefreshDue() {
-  const session = storedSession();
-  return Date.now() >= session?.refreshAt && Boolean(session.refreshToken || authorization());
+  const {refreshAt, refreshToken} = storedSession() ?? {};
+  return authorization() ? Date.now() >= refreshAt : Boolean(refreshAt && refreshToken);
 }
 
 async function refresh() {
