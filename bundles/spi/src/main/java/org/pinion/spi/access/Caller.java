@@ -76,7 +76,13 @@ public record Caller(Kind kind, String user, Role role, String credential, Map<S
     /** Whether the caller may read a name that the cluster publishes. */
     public boolean seesName(String name) {
         String own = attributes.get(PUBLISH_NAME);
-        return role.includes(Role.MANAGE) || (own == null ? seesAllPins() : own.equals(name));
+        return role.includes(Role.MANAGE) || (own == null ? seesAllPins() || ownsName(name) : own.equals(name));
+    }
+
+    /** Whether a published name belongs to the caller's user, as {@code blog@alice} does to alice. */
+    public boolean ownsName(String name) {
+        int at = name.indexOf('@');
+        return kind == Kind.USER && at >= 0 && name.substring(at + 1).equals(user);
     }
 
     /** Whether the caller may use a route. */

@@ -43,7 +43,7 @@ final class ShippedTables {
                 new String(value, StandardCharsets.UTF_8).equals("trusted") ? ADD_MISSING : WITHDRAWAL;
             // A shorter retention frees space.
             case ClusterPolicy.TABLE -> new TablePolicy(TablePolicy.Restore.REPLACE, true);
-            case "request-ends" -> new TablePolicy(TablePolicy.Restore.REPLACE, true);
+            case "request-ends", "user-unpins" -> new TablePolicy(TablePolicy.Restore.REPLACE, true);
             // A full peer must be able to start its own drain, and to pause what fills it.
             case "job-pauses", "peer-states", "repair", "members", "removed-members" ->
                 new TablePolicy(TablePolicy.Restore.SKIP, true);
