@@ -13,6 +13,7 @@
  */
 package org.pinion.client;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -59,7 +60,7 @@ import org.pinion.spi.state.SearchText;
  * there. Closing a cursor early gives up its connection; closing the client ends every call that is under way on any
  * thread.
  */
-public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, HealthCalls, AutoCloseable {
+public final class ClusterClient extends ClusterTopics implements PeerCalls, PinCalls, StatusCalls, HealthCalls, AutoCloseable {
     private final HttpTransport http;
 
     /** A client that connects when it is used. */
@@ -72,7 +73,7 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
         return http.offsets();
     }
 
-    /** The calls of contributed endpoints, with typed responses. They use this client's connections. */
+    @Override
     public DocumentCalls documents() {
         return new DocumentCalls(http);
     }
@@ -109,7 +110,12 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
         return http.one("POST", "/token", in -> ApiRecords.field(in, "token"));
     }
 
-    /** All peers, as they answer; those that could not be reached come last, with an error. */
+    /** As {@link #token()}, with a lifetime of at least one second. A peer of IPFS Cluster ignores the lifetime. */
+    public String token(Duration lifetime) {
+return http.one("POST", "/token" + QueryString.EMPTY.with("expire-in", lifetime).encoded(), in -> ApiRecords.field(in, "token"));
+}
+
+/** All peers, as they answer; those that could not be reached come last, with an error. */
     @Override
     public Cursor<PeerInfo> peers() {
         return http.stream("GET", "/peers", PeerRecords::peer);
@@ -168,7 +174,17 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
         return http.one("POST", "/pins" + encodePath(path) + "?" + Queries.of(options), PinRecords::pin);
     }
 
-    /** Removes the pin that a path leads to; it is returned as it was. */
+    /** Pins a CID. The options replace those of an existing pin. */
+    public Pin pin(Cid cid, PinOptions options) {
+return http.one("POST", "/pins/" + cid + "?" + Queries.of(options), PinRecords::pin);
+}
+
+    /** Removes the pin of a CID, and returns it as it was. */
+    public Pin unpin(Cid cid) {
+return http.one("DELETE", "/pins/" + cid, PinRecords::pin);
+}
+
+/** Removes the pin that a path leads to; it is returned as it was. */
     @Override
     public Pin unpin(String path) {
         return http.one("DELETE", "/pins" + encodePath(path), PinRecords::pin);
@@ -467,7 +483,8 @@ public final class ClusterClient implements PeerCalls, PinCalls, StatusCalls, He
         }
     }
 
-    private boolean isAlive() {
+    /** Whether the peer serves requests, ready or not. */
+public boolean isAlive() {
         try {
             http.none("GET", "/health");
             return true;

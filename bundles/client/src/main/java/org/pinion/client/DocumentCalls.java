@@ -19,12 +19,12 @@ import org.pinion.json.document.Documents;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Calls the endpoints that bundles contribute, and returns the records from which the peer wrote its responses. Those of Pinion's own
- * bundles are in the packages below {@code org.pinion.json.model}, and the OpenAPI document names the record of each operation. A
- * target is the percent-encoded path and query. Every method blocks, and fails with {@link ApiException}.
+ * Calls any endpoint, such as one of a third-party bundle, and returns the records from which the peer wrote its responses. Pinion's
+ * own endpoints have {@linkplain ClusterTopics typed methods}. A target is the percent-encoded path and query. Every method blocks,
+ * and fails with {@link ApiException}.
  *
  * <pre>{@code
- * TrashListing trash = client.documents().call("GET", "/trash?limit=10", TrashListing.class);
+ * Greeting greeting = client.documents().call("POST", "/greetings/Ada?times=2", Greeting.class);
  * }</pre>
  */
 public final class DocumentCalls {
@@ -57,4 +57,7 @@ public final class DocumentCalls {
         ClusterClient.checkRequestLine(method, target);
         return http.stream(method, target, in -> in.document(line));
     }
+
+/** Begins a request to a route as it is declared, with the values of its path variables. */
+DocumentRequest request(String method, String route, Object... variables) { return new DocumentRequest(http, method, route, variables); }
 }

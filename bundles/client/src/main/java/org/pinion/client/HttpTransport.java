@@ -153,7 +153,7 @@ final class HttpTransport implements AutoCloseable {
         }
     }
 
-    private <T> T single(String method, String target, byte @Nullable [] body, DocumentCursor.Reader<T> reader) {
+    <T> T single(String method, String target, byte @Nullable [] body, DocumentCursor.Reader<T> reader) {
         return document(exchange(method, target, body), reader);
     }
 

@@ -1,0 +1,82 @@
+package org.pinion.client;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.model.trash.TrashEmptyResult;
+import org.pinion.json.model.trash.TrashListing;
+import org.pinion.json.model.trash.TrashRestoreResult;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * Lists, restores and deletes the unpinned content that the peers still keep. See {@link ClusterTopics} for threads
+ * and errors.
+ */
+public final class TrashCalls {
+private final DocumentCalls calls;
+
+TrashCalls(DocumentCalls calls) { this.calls = calls; }
+
+    /** At most {@code limit} pins, latest unpin first. */
+    public TrashListing list(TrashQuery filter, int limit) {
+return calls.request("GET", "/trash").with(filter.query).with("limit", limit).one(TrashListing.class);
+}
+
+    /** Pins content again with its former options, and passes on the result for each pin. */
+    public void restore(List<Cid> pins, RestoreOptions options, Consumer<? super TrashRestoreResult> each) {
+restoring(QueryString.EMPTY.with("pin", pins), options).forEach(each);
+}
+
+    /** Restores the pins that match a query, which needs at least one condition. */
+    public void restore(TrashQuery filter, RestoreOptions options, Consumer<? super TrashRestoreResult> each) {
+restoring(filter.query, options).forEach(each);
+}
+
+    /** Removes pins from the trash of every peer for good. Fails if a peer did not respond. */
+    public List<TrashEmptyResult> remove(List<Cid> pins) {
+return calls.request("DELETE", "/trash").with("pin", pins).list(TrashEmptyResult.class);
+}
+
+    /** Removes all pins from the trash of every peer for good. Fails if a peer did not respond. */
+    public List<TrashEmptyResult> empty() {
+return calls.request("DELETE", "/trash").list(TrashEmptyResult.class);
+}
+
+private Cursor<TrashRestoreResult> restoring(QueryString selection, RestoreOptions options) { return calls.request("POST", "/trash/restore").with(selection).with(options.query).cursor(TrashRestoreResult.class); }
+
+    /** The conditions that a pin in the trash has to meet. Immutable. */
+public static final class TrashQuery {
+        /** Every pin. */
+public static final TrashQuery ALL = new TrashQuery(QueryString.EMPTY);
+
+private final QueryString query;
+
+private TrashQuery(QueryString query) { this.query = query; }
+
+        /** Only pins that were unpinned since this time. */
+public TrashQuery withSince(Instant time) { return new TrashQuery(query.with("since", time)); }
+
+        /** Only pins that were unpinned until this time. */
+public TrashQuery withUntil(Instant time) { return new TrashQuery(query.with("until", time)); }
+
+        /** Only pins whose name contains this text. */
+public TrashQuery withName(String text) { return new TrashQuery(query.with("name", text)); }
+}
+
+    /** How pins are restored. Immutable. */
+public static final class RestoreOptions {
+        /** Restores the pins of which a copy is left. */
+public static final RestoreOptions DEFAULT = new RestoreOptions(QueryString.EMPTY);
+
+private final QueryString query;
+
+private RestoreOptions(QueryString query) { this.query = query; }
+
+        /** Whether to restore a pin even if no copy is left. */
+public RestoreOptions withForce(boolean force) { return new RestoreOptions(query.with("force", force)); }
+
+        /** Whether to report what would be restored, and change nothing. */
+public RestoreOptions withDryRun(boolean dryRun) { return new RestoreOptions(query.with("dry-run", dryRun)); }
+}
+}

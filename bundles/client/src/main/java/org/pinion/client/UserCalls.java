@@ -1,0 +1,38 @@
+package org.pinion.client;
+
+import org.pinion.json.model.CommandResult;
+import org.pinion.json.model.users.RemovedUser;
+import org.pinion.json.model.users.User;
+import org.pinion.spi.flow.Cursor;
+
+/** Lists, adds and removes users. See {@link ClusterTopics} for threads and errors. */
+public final class UserCalls {
+private final DocumentCalls calls;
+
+UserCalls(DocumentCalls calls) { this.calls = calls; }
+
+    /** The users that have not been removed. */
+    public Cursor<User> list() {
+return calls.request("GET", "/users").cursor(User.class);
+}
+
+    /** Adds a user, who can then be given tokens. Fails with 409 if the name is or was in use. */
+    public CommandResult add(String name) {
+return calls.request("POST", "/users/{name}", name).one(CommandResult.class);
+}
+
+    /** Adds a user under the name of a removed one, with that user's pins and quota but not their tokens. */
+    public CommandResult addReusingName(String name) {
+return calls.request("POST", "/users/{name}", name).with("reuse-name", true).one(CommandResult.class);
+}
+
+    /** Removes a user and revokes their tokens; their pins stay. */
+    public RemovedUser remove(String name) {
+return remove(name, false);
+}
+
+    /** As {@link #remove(String)}; with {@code force}, even if no administrator's token is left. */
+    public RemovedUser remove(String name, boolean force) {
+return calls.request("DELETE", "/users/{name}", name).with("force", force).one(RemovedUser.class);
+}
+}
