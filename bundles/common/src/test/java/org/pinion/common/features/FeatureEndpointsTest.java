@@ -27,37 +27,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FeatureEndpointsTest {
-    private static final Path BUNDLES = Path.of(System.getProperty("pinion.root"), "bundles");
-    private static final Set<String> CORE = Set.of("pinion-api-restapi", "pinion-cluster", "pinion-state");
-    private static final Pattern DECLARATION =
-            Pattern.compile("(?:Endpoint\\.\\w+\\(\\s*\"\\w+\",|EndpointCommand\\.of\\()\\s*\"([^\"]+)\"[,)]");
-
     @Test
-    void everyDeclaredPathAndCommandLeadsToItsFeature() throws IOException {
-        Set<String> seen = new TreeSet<>();
-        Set<String> wrong = new TreeSet<>();
-        for (String feature : FeatureCatalog.all()) {
-            Optional<String> expected = Optional.of(feature).filter(name -> !CORE.contains(name));
-            Path sources = BUNDLES.resolve(feature.replace("pinion-", "").replace('-', '/') + "/src/main/java");
-            try (Stream<Path> files = Files.walk(sources)) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    Matcher declaration = DECLARATION.matcher(Files.readString(file));
-                    while (declaration.find()) {
-                        String name = declaration.group(1);
-                        seen.add(name);
-                        if (!expected.equals(
-                                name.startsWith("/")
-                                        ? FeatureEndpoints.ofPath(name)
-                                        : FeatureEndpoints.ofCommand(name))) {
-                            wrong.add(feature + ": " + name);
-                        }
-                    }
-                }
-            }
-        }
-
-        assertThat(seen).contains("/trash", "trash ls", "/guards");
-        assertThat(wrong).as("correct endpoints.properties").isEmpty();
+    void aPathOrACommandLeadsToItsOptionalFeature() {
+        assertThat(FeatureEndpoints.ofPath("/trash/restore")).contains("pinion-maintenance-trash");
+        assertThat(FeatureEndpoints.ofCommand("peers drain")).contains("pinion-maintenance-repair");
+        assertThat(FeatureEndpoints.ofCommand("quota-ls")).contains("pinion-access-requests");
+        assertThat(FeatureEndpoints.ofPath("/guards")).isEmpty();
     }
 
     @Test

@@ -53,7 +53,6 @@ class RestApiPageTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path PAGE = ROOT.resolve("docs/reference/rest-api.md");
     private static final Path MAINTENANCE_PAGE = ROOT.resolve("docs/reference/maintenance.md");
-    private static final String TABLE_HEAD = "| endpoint | command | description |\n|---|---|---|\n";
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```http\n(.*?)→ ([0-9]{3})\n(.*?)```");
     private static final String USER = "Basic bWU6c2VjcmV0";
     private static final HttpClient CLIENT =
@@ -120,41 +119,26 @@ class RestApiPageTest {
         return readingPage.contains("\n| `" + route + "` |");
     }
 
-    /** {@code -Dpinion.pages.write=true} rewrites the table. */
+    /** The page is generated from the static declarations, so this finds an endpoint that lacks one, or that nothing binds. */
     @Test
-    void theMaintenancePageListsAllOtherEndpointsWithTheirCommands() throws Exception {
-        String listed = Files.readString(MAINTENANCE_PAGE);
-        if (Boolean.getBoolean("pinion.pages.write")) {
-            Await.until(
-                    "the last bundle has started",
-                    Duration.ofSeconds(30),
-                    () -> served().containsKey("GET /failed") ? "" : "not yet",
-                    peer::log);
-            Files.writeString(MAINTENANCE_PAGE, maintenancePage(listed));
-        }
+    void theMaintenancePageListsAllOtherEndpoints() throws Exception {
+        List<String> listed = Pattern.compile("(?m)^\\| `([A-Z]+ /[^`]*)` \\|")
+                .matcher(Files.readString(MAINTENANCE_PAGE))
+                .results()
+                .map(row -> row.group(1))
+                .toList();
         Await.until(
-                "the page lists what the peer serves; ./pinion pages rewrites it",
+                "the peer serves what the page lists",
                 Duration.ofSeconds(30),
-                () -> Files.readString(MAINTENANCE_PAGE).equals(maintenancePage(listed)) ? "" : maintenancePage(listed),
+                () -> {
+                    Set<String> missing = new TreeSet<>(listed);
+                    missing.removeAll(served().keySet());
+                    return String.join(", ", missing);
+                },
                 peer::log);
-    }
-
-    private static String maintenancePage(String current) throws Exception {
-        Map<String, String> commands = new HashMap<>();
-        for (JsonNode command : get("/commands")) {
-            StringBuilder usage = new StringBuilder(command.path("words").asText());
-            command.path("arguments")
-                    .forEach(name -> usage.append(' ').append(name.asText().toUpperCase(Locale.ROOT)));
-            commands.put(
-                    command.path("method").asText() + " " + command.path("path").asText(), "`" + usage + "`");
-        }
-        StringBuilder text = new StringBuilder(current.substring(0, current.indexOf(TABLE_HEAD)) + TABLE_HEAD);
-        served().forEach((route, summary) -> {
-            if (!isBuiltIn(route) && !isOnTheReadingPage(route)) {
-                text.append("| `%s` | %s | %s |\n".formatted(route, commands.getOrDefault(route, ""), summary));
-            }
-        });
-        return text.toString();
+        assertThat(served().keySet())
+                .filteredOn(route -> !isBuiltIn(route) && !isOnTheReadingPage(route))
+                .isSubsetOf(listed);
     }
 
     /** Such a parameter would take only a CID or only an ID. The routes of IPFS Cluster do, because they keep its errors. */

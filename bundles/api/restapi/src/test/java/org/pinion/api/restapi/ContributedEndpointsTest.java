@@ -266,4 +266,19 @@ class ContributedEndpointsTest {
         assertThat(command.at("/parameters/1/default").asText()).isEqualTo("1");
         assertThat(command.at("/parameters/2").toString()).contains("\"repeated\":true", "\"choices\":[\"a\",\"b\"]");
     }
+
+    @Test
+    void anAliasIsListedAsACommandForEarlierClientsAndCannotBeTakenAgain() throws IOException {
+        contribute(Endpoint.get("Waves", "/waves", "")
+                .command(EndpointCommand.of("waves ls").alias("wave").terminalColumn("NAME", "name"))
+                .json(call -> 1));
+        contribute(Endpoint.get("Other", "/other", "").command(EndpointCommand.of("wave")).json(call -> 2));
+
+        JsonNode commands = JSON.readTree(get("/commands").substring(4));
+        assertThat(commands.at("/0/aliases/0").asText()).isEqualTo("wave");
+        assertThat(commands.at("/0/terminal_columns/0/field").asText()).isEqualTo("name");
+        assertThat(commands.get(1).toString())
+                .contains("\"words\":\"wave\"", "\"alias_of\":\"waves ls\"", "\"path\":\"/waves\"", "\"columns\":[]");
+        assertThat(get("/other")).startsWith("404");
+    }
 }
