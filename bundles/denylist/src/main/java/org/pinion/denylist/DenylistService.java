@@ -94,7 +94,8 @@ public final class DenylistService implements Denylist, EndpointProvider, Proble
             return List.of();
         }
         int more = faulty.stream().mapToInt(RuleList::faultCount).sum() - 1;
-        String text = faulty.get(0).faults().get(0) + (more == 0 ? "" : "; \"denylist status\" shows " + more + " more");
+        String text =
+                faulty.get(0).faults().get(0) + (more == 0 ? "" : "; \"denylist status\" shows " + more + " more");
         return List.of(new Problem("denylist-invalid", text, rules.faultySince()));
     }
 }

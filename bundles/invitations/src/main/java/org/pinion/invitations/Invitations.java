@@ -99,20 +99,32 @@ public final class Invitations implements EndpointProvider {
                                 ApiSchema.STRING.with("default", "24h"),
                                 "How long the invitation is valid, such as 30m; at most 720h"))
                         .response(Documents.json(NewInvitation.class))
-                        .command(EndpointCommand.of("peers invite").example("{}", "prints an invitation that is valid for a day").example("{} --expire-in 30m", "prints one for half an hour").describedAs("On the new machine, run \"ipfs-cluster-service init --join INVITATION\" and then \"ipfs-cluster-service daemon\". Each machine needs its own invitation, and has to reach this peer.").shownAs("{invitation}"))
+                        .command(EndpointCommand.of("peers invite")
+                                .example("{}", "prints an invitation that is valid for a day")
+                                .example("{} --expire-in 30m", "prints one for half an hour")
+                                .describedAs(
+                                        "On the new machine, run \"ipfs-cluster-service init --join INVITATION\" and then \"ipfs-cluster-service daemon\". Each machine needs its own invitation, and has to reach this peer.")
+                                .shownAs("{invitation}"))
                         .jsonOf((self, call) -> self.create(call.text(EXPIRE_IN))),
                 Endpoint.get("InvitationList", "/invitations", "Lists the open invitations of this peer")
                         .tag(TAG)
                         .response(Documents.lines(OpenInvitation.class))
-                        .command(EndpointCommand.of("invitations ls").example("{}", "shows the unused invitations of \"peers invite\"")
+                        .command(EndpointCommand.of("invitations ls")
+                                .example("{}", "shows the unused invitations of \"peers invite\"")
                                 .column("ID", "id")
                                 .column("EXPIRES", "expires"))
                         .jsonOf((self, call) -> self.list()),
                 Endpoint.delete("InvitationRevoke", "/invitations/{id}", "Revokes an invitation of this peer")
                         .tag(TAG)
-                        .parameters(Parameter.path("id", ApiSchema.STRING.with("format", "invitation"), "The ID from the list of invitations"))
+                        .parameters(Parameter.path(
+                                "id",
+                                ApiSchema.STRING.with("format", "invitation"),
+                                "The ID from the list of invitations"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("invitations rm", "id").alias("invitations revoke").example("{} 3f9a1c07", "revokes the invitation with that ID").shownAs("{message}"))
+                        .command(EndpointCommand.of("invitations rm", "id")
+                                .alias("invitations revoke")
+                                .example("{} 3f9a1c07", "revokes the invitation with that ID")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.revoke(call.text("id"))));
     }
 
@@ -126,7 +138,11 @@ public final class Invitations implements EndpointProvider {
                         .sensitive()
                         .parameters(Parameter.path("peer", ApiSchema.STRING.with("format", "peer-id"), "The peer's ID"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("peers trust", "peer").example("{} 12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU", "accepts that peer's changes of the pin set").shownAs("{message}"))
+                        .command(EndpointCommand.of("peers trust", "peer")
+                                .example(
+                                        "{} 12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU",
+                                        "accepts that peer's changes of the pin set")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.trust(call.text("peer"))),
                 Endpoint.delete(
                                 "InvitedPeerDistrust",
@@ -135,7 +151,9 @@ public final class Invitations implements EndpointProvider {
                         .tag(TAG)
                         .parameters(Parameter.path("peer", ApiSchema.PEER, "The peer's name or ID"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("peers distrust", "peer").example("{} peer3", "ignores further changes that peer3 makes").shownAs("{message}"))
+                        .command(EndpointCommand.of("peers distrust", "peer")
+                                .example("{} peer3", "ignores further changes that peer3 makes")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.distrust(call.text("peer"))));
     }
 

@@ -81,35 +81,45 @@ public final class RecordEndpoints implements EndpointProvider {
                         .tag(TAG)
                         .permission(Permission.READ)
                         .response(Documents.json(RecordsStatus.class))
-                        .command(EndpointCommand.of("records status").example("{}", "names the members that block writes, if any").shownAs("{message}"))
+                        .command(EndpointCommand.of("records status")
+                                .example("{}", "names the members that block writes, if any")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.status()),
                 Endpoint.get("RecordTables", "/records/tables", "Lists the tables of cluster records")
                         .tag(TAG)
                         .response(Documents.lines(RecordTable.class))
-                        .command(EndpointCommand.of("records tables").example("{}", "shows the number and size of the records in each table")
+                        .command(EndpointCommand.of("records tables")
+                                .example("{}", "shows the number and size of the records in each table")
                                 .column("TABLE", "table")
                                 .column("RECORDS", "records")
                                 .column("SIZE", "bytes:size"))
-                        .jsonOf((self, call) -> Cursor.of(self.records().tables()).map(self::summary)),
+                        .jsonOf((self, call) ->
+                                Cursor.of(self.records().tables()).map(self::summary)),
                 Endpoint.get("RecordList", "/records/tables/{table}", "Lists the cluster records of a table")
                         .tag(TAG)
-                        
                         .parameters(
-                                Parameter.path("table", ApiSchema.STRING.with("format", "table"), "The name of the table"),
+                                Parameter.path(
+                                        "table", ApiSchema.STRING.with("format", "table"), "The name of the table"),
                                 Parameter.query("prefix", ApiSchema.STRING, "Lists only keys that begin with this"))
                         .response(Documents.lines(ListedRecord.class))
-                        .command(EndpointCommand.of("records ls", "table").example("{} invited-peers", "shows the trust records")
+                        .command(EndpointCommand.of("records ls", "table")
+                                .example("{} invited-peers", "shows the trust records")
                                 .column("KEY", "key")
                                 .column("SIZE", "bytes:size")
                                 .column("VALUE", "preview"))
-                        .completedBy((self, builder) -> builder.sensitiveIf(UNSEALED, request -> request.variable("table").equals(WEBHOOKS) && self.hasUnsealedWebhook()).json(self::list)),
+                        .completedBy((self, builder) -> builder.sensitiveIf(
+                                        UNSEALED,
+                                        request ->
+                                                request.variable("table").equals(WEBHOOKS) && self.hasUnsealedWebhook())
+                                .json(self::list)),
                 Endpoint.get("RecordsExport", "/records/export", "Exports all cluster records")
                         .tag(TAG)
-                        
                         .response(exported)
-                        .completedBy((self, builder) -> builder.sensitiveIf(UNSEALED, request -> self.hasUnsealedWebhook()).json(call -> all(self.records())
-                                .map(record -> new ExportedRecord(
-                                        record.table(), record.key(), JsonRecordText.base64(record))))),
+                        .completedBy((self, builder) -> builder.sensitiveIf(
+                                        UNSEALED, request -> self.hasUnsealedWebhook())
+                                .json(call -> all(self.records())
+                                        .map(record -> new ExportedRecord(
+                                                record.table(), record.key(), JsonRecordText.base64(record))))),
                 Endpoint.post("RecordsImport", "/records/import", "Adds and updates exported cluster records")
                         .tag(TAG)
                         .sensitive()

@@ -46,7 +46,8 @@ import org.pinion.webhooks.WebhookProtocol.QueueCounts;
 final class WebhookEndpoints {
     private static final String TAG = "Webhooks";
     private static final Duration WAIT = Duration.ofSeconds(30);
-    private static final Parameter NAME = Parameter.path("name", ApiSchema.STRING.with("format", "webhook"), "The name of the webhook");
+    private static final Parameter NAME =
+            Parameter.path("name", ApiSchema.STRING.with("format", "webhook"), "The name of the webhook");
     private static final int MAX_NAME_CHARS = 64;
 
     private final WebhookServices services;
@@ -70,7 +71,8 @@ final class WebhookEndpoints {
                         .tag(TAG)
                         .sensitive()
                         .parameters(
-                                Parameter.path("name", "A name for the webhook"), Parameter.query(
+                                Parameter.path("name", "A name for the webhook"),
+                                Parameter.query(
                                                 "url",
                                                 ApiSchema.STRING,
                                                 "The receiver, such as https://example.org/hook")
@@ -82,13 +84,16 @@ final class WebhookEndpoints {
                                                 EventType.texts().toArray(String[]::new))),
                                         "An event to send; may be repeated, and all are sent by default"))
                         .response(Documents.json(NewWebhook.class))
-                        .command(EndpointCommand.of("webhooks create", "name", "url").alias("webhooks add").example("{} ci https://ci.example.org/hooks/ipfs", "sends all events to that URL")
+                        .command(EndpointCommand.of("webhooks create", "name", "url")
+                                .alias("webhooks add")
+                                .example("{} ci https://ci.example.org/hooks/ipfs", "sends all events to that URL")
                                 .shownAs("{secret}"))
                         .jsonOf((self, call) -> self.add(call.text("name"), call.text("url"), call.texts("event"))),
                 Endpoint.get("WebhookList", "/webhooks", "Lists the webhooks with their queues")
                         .tag(TAG)
                         .response(Documents.lines(Webhook.class))
-                        .command(EndpointCommand.of("webhooks ls").example("{}", "shows whether events are waiting")
+                        .command(EndpointCommand.of("webhooks ls")
+                                .example("{}", "shows whether events are waiting")
                                 .column("NAME", "name")
                                 .column("URL", "url")
                                 .column("EVENTS", "events")
@@ -109,13 +114,17 @@ final class WebhookEndpoints {
                         .tag(TAG)
                         .parameters(NAME)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("webhooks rm", "name").example("{} ci", "sends no more events to ci").shownAs("{message}"))
+                        .command(EndpointCommand.of("webhooks rm", "name")
+                                .example("{} ci", "sends no more events to ci")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.remove(call.text("name"))),
                 Endpoint.post("WebhookTest", "/webhooks/{name}/test", "Sends a signed test event from this peer")
                         .tag(TAG)
                         .parameters(NAME)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("webhooks test", "name").example("{} ci", "fails with the reason unless ci accepts the event").shownAs("{message}"))
+                        .command(EndpointCommand.of("webhooks test", "name")
+                                .example("{} ci", "fails with the reason unless ci accepts the event")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.test(call.text("name"))),
                 Endpoint.post(
                                 "WebhookEnable",
@@ -124,7 +133,9 @@ final class WebhookEndpoints {
                         .tag(TAG)
                         .parameters(NAME)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("webhooks enable", "name").example("{} ci", "resumes the deliveries to ci").shownAs("{message}"))
+                        .command(EndpointCommand.of("webhooks enable", "name")
+                                .example("{} ci", "resumes the deliveries to ci")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.enable(call.text("name"))),
                 deliveriesEndpoint());
     }
@@ -146,7 +157,8 @@ final class WebhookEndpoints {
                                         .with("maximum", DeliveryHistory.KEPT),
                                 "The most attempts to show"))
                 .response(Documents.lines(WebhookDelivery.class))
-                .command(EndpointCommand.of("webhooks deliveries", "name").example("{} --failed ci", "shows why deliveries to ci failed")
+                .command(EndpointCommand.of("webhooks deliveries", "name")
+                        .example("{} --failed ci", "shows why deliveries to ci failed")
                         .column("TIME", "time")
                         .column("WEBHOOK", "webhook")
                         .column("EVENT", "event")

@@ -13,7 +13,6 @@
  */
 package org.pinion.cluster.guards;
 
-import org.pinion.spi.endpoint.ApiSchema;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -28,6 +27,7 @@ import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.guards.GuardStatus;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -88,7 +88,9 @@ public final class GuardsComponent {
                 Endpoint.get("GuardList", "/guards", "Lists what may refuse pins and reads on this peer")
                         .tag("guards")
                         .response(Documents.lines(GuardStatus.class))
-                        .command(EndpointCommand.of("guards ls").alias("guards").example("{}", "shows whether a guard is absent")
+                        .command(EndpointCommand.of("guards ls")
+                                .alias("guards")
+                                .example("{}", "shows whether a guard is absent")
                                 .column("GUARD", "name")
                                 .column("STATE", "state")
                                 .column("ASPECTS", "aspects"))
@@ -99,9 +101,12 @@ public final class GuardsComponent {
                                 "Lets this peer work without an absent guard and its rules")
                         .tag("guards")
                         .permission(Permission.ADMIN)
-                        .parameters(Parameter.path("name", ApiSchema.STRING.with("format", "guard"), "The name of a guard"))
+                        .parameters(
+                                Parameter.path("name", ApiSchema.STRING.with("format", "guard"), "The name of a guard"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("guards off", "name").example("{} denylist", "accepts pins and reads while the denylist's bundle is stopped").shownAs("{message}"))
+                        .command(EndpointCommand.of("guards off", "name")
+                                .example("{} denylist", "accepts pins and reads while the denylist's bundle is stopped")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.switchOff(call.text("name"))));
     }
 

@@ -90,7 +90,11 @@ final class JobEndpoints implements EndpointProvider {
                                         ApiSchema.BOOLEAN,
                                         "Also print the jobs that are idle or left to another peer"))
                         .response(Documents.json(JobListing.class))
-                        .command(EndpointCommand.of("jobs ls").alias("jobs").example("{}", "shows what the cluster is working on").example("{} --all --peer peer1", "lists every job of one peer").shownAs("{message}"))
+                        .command(EndpointCommand.of("jobs ls")
+                                .alias("jobs")
+                                .example("{}", "shows what the cluster is working on")
+                                .example("{} --all --peer peer1", "lists every job of one peer")
+                                .shownAs("{message}"))
                         .jsonOf(JobEndpoints::list),
                 Endpoint.post("JobPause", "/jobs/{job}/pause", "Pauses a job on all peers for some time")
                         .tag(TAG)
@@ -98,14 +102,18 @@ final class JobEndpoints implements EndpointProvider {
                                 job,
                                 Parameter.query("for", ApiSchema.STRING.with("default", "24h"), "How long, up to 720h"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("jobs pause", "job").example("{} --for 2h pins.backup", "suspends the backups for two hours").shownAs("{message}"))
+                        .command(EndpointCommand.of("jobs pause", "job")
+                                .example("{} --for 2h pins.backup", "suspends the backups for two hours")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> new CommandResult(call.text("job") + " is paused until "
                                 + self.pauses.pause(call.text("job"), duration(call.text("for"))))),
                 Endpoint.post("JobResume", "/jobs/{job}/resume", "Ends the pause of a job")
                         .tag(TAG)
                         .parameters(job)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("jobs resume", "job").example("{} pins.backup", "lets the backups run again").shownAs("{message}"))
+                        .command(EndpointCommand.of("jobs resume", "job")
+                                .example("{} pins.backup", "lets the backups run again")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> new CommandResult(call.text("job")
                                 + (self.pauses.resume(call.text("job")) ? " runs again" : " was not paused"))));
     }

@@ -85,7 +85,9 @@ public final class OverviewEndpoint implements EndpointProvider {
                         "/overview",
                         "Shows members, usable space, pins short of copies, running jobs and problems")
                 .response(Documents.json(ClusterOverview.class))
-                .command(EndpointCommand.of("overview").example("{}", "shows whether the cluster needs attention").shownAs("{message}"))
+                .command(EndpointCommand.of("overview")
+                        .example("{}", "shows whether the cluster needs attention")
+                        .shownAs("{message}"))
                 .jsonOf((self, call) -> self.overview()));
     }
 

@@ -64,7 +64,8 @@ final class OwnerEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .parameters(cid)
                         .response(Documents.lines(PinOwner.class))
-                        .command(EndpointCommand.of("pin owners", "cid").example("{} photos", "lists who keeps the pin named photos")
+                        .command(EndpointCommand.of("pin owners", "cid")
+                                .example("{} photos", "lists who keeps the pin named photos")
                                 .column("KIND", "kind")
                                 .column("OWNER", "owner")
                                 .column("MIN", "replication_factor_min")
@@ -80,7 +81,9 @@ final class OwnerEndpoints implements EndpointProvider {
                         .tag(TAG)
                         .parameters(cid)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("pin adopt", "cid").example("{} photos", "takes over the pin named photos, so that it can be unpinned").shownAs("{message}"))
+                        .command(EndpointCommand.of("pin adopt", "cid")
+                                .example("{} photos", "takes over the pin named photos, so that it can be unpinned")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> new CommandResult("the operator now owns "
                                 + BlockingWaits.awaitWrite(self.pinset.adopt(cid(call)))
                                         .cid() + " in place of its unknown owners")));

@@ -76,14 +76,15 @@ final class Bundles {
     }
 
     /** Imported on first use, which takes seconds. */
-private static final class Imported {
-static final JavaClasses CODE = new ClassFileImporter()
-            .importPaths(
-                    rows().stream().map(Row::classes).filter(Files::isDirectory).toList());
-
+    private static final class Imported {
+        static final JavaClasses CODE = new ClassFileImporter()
+                .importPaths(rows().stream()
+                        .map(Row::classes)
+                        .filter(Files::isDirectory)
+                        .toList());
     }
 
-private Bundles() {}
+    private Bundles() {}
 
     /** The classes of all bundles. */
     static JavaClasses code() {

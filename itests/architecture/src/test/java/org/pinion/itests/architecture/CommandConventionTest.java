@@ -1,3 +1,16 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.itests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +41,8 @@ class CommandConventionTest {
     private static final Set<String> SINGULAR_NOUNS =
             words("pin health ipfs state audit config denylist gc import placement rebalance repair scrub trash usage");
 
-    private static final Set<String> VERBS = words("ls show status add create set rm start stop pause resume import export");
+    private static final Set<String> VERBS =
+            words("ls show status add create set rm start stop pause resume import export");
 
     /** By noun, the acts and reports that no common verb describes. A synonym of a common verb is an alias instead. */
     private static final Map<String, String> SPECIAL_VERBS = Map.ofEntries(
@@ -68,7 +82,8 @@ class CommandConventionTest {
 
     private static List<Command<?>> commands() {
         List<Command<?>> all = new ArrayList<>(Catalogue.all());
-        DECLARED.forEach(endpoint -> all.add(ContributedCommand.of(endpoint).orElseThrow().toCommand()));
+        DECLARED.forEach(endpoint ->
+                all.add(ContributedCommand.of(endpoint).orElseThrow().toCommand()));
         return all;
     }
 
@@ -78,8 +93,12 @@ class CommandConventionTest {
 
     @Test
     void aCommandIsANounAndAVerb() {
-        assertThat(COMMANDS).extracting(Command::path).filteredOn(path -> !isConventional(path)).isEmpty();
-        assertThat(List.of("quota ls", "users remove", "failures drop", "jobs")).noneMatch(CommandConventionTest::isConventional);
+        assertThat(COMMANDS)
+                .extracting(Command::path)
+                .filteredOn(path -> !isConventional(path))
+                .isEmpty();
+        assertThat(List.of("quota ls", "users remove", "failures drop", "jobs"))
+                .noneMatch(CommandConventionTest::isConventional);
     }
 
     private static boolean isConventional(String path) {
@@ -88,7 +107,8 @@ class CommandConventionTest {
             return SINGLE_WORDS.contains(path);
         }
         return (words[0].endsWith("s") || SINGULAR_NOUNS.contains(words[0]))
-                && (VERBS.contains(words[1]) || words(SPECIAL_VERBS.getOrDefault(words[0], "")).contains(words[1]));
+                && (VERBS.contains(words[1])
+                        || words(SPECIAL_VERBS.getOrDefault(words[0], "")).contains(words[1]));
     }
 
     @Test
@@ -105,8 +125,12 @@ class CommandConventionTest {
     @Test
     void aCommonVerbSaysWhetherTheCommandChangesSomething() {
         assertThat(DECLARED)
-                .filteredOn(endpoint -> form(endpoint).words().matches(
-                        endpoint.method().equals("GET") ? ".* (add|create|set|rm|start|stop|pause|resume)" : ".* (ls|show|status)"))
+                .filteredOn(endpoint -> form(endpoint)
+                        .words()
+                        .matches(
+                                endpoint.method().equals("GET")
+                                        ? ".* (add|create|set|rm|start|stop|pause|resume)"
+                                        : ".* (ls|show|status)"))
                 .isEmpty();
     }
 
@@ -114,38 +138,48 @@ class CommandConventionTest {
     void everyCommandHasAnExample() {
         assertThat(COMMANDS)
                 .filteredOn(command -> command.examples().isEmpty()
-                        || command.examples().stream().anyMatch(example -> !example.line().contains("{}") || example.remark().isBlank()))
+                        || command.examples().stream()
+                                .anyMatch(example -> !example.line().contains("{}")
+                                        || example.remark().isBlank()))
                 .extracting(Command::path)
                 .isEmpty();
     }
 
     @Test
     void optionsAreLowerCaseWordsWithHyphensAndHaveADescription() {
-        assertThat(COMMANDS.stream().flatMap(command -> command.options().stream()
-                        .filter(option -> !option.name().matches("[a-z][a-z0-9]+(-[a-z0-9]+)*") || option.description().isBlank())
-                        .map(option -> command.path() + " --" + option.name())))
+        assertThat(COMMANDS.stream()
+                        .flatMap(command -> command.options().stream()
+                                .filter(option -> !option.name().matches("[a-z][a-z0-9]+(-[a-z0-9]+)*")
+                                        || option.description().isBlank())
+                                .map(option -> command.path() + " --" + option.name())))
                 .isEmpty();
     }
 
     @Test
     void everyReleasedSpellingLeadsToOneCommand() {
-        assertThat(COMMANDS.stream().flatMap(command -> Stream.concat(Stream.of(command.path()), command.aliases().stream())))
+        assertThat(COMMANDS.stream()
+                        .flatMap(command -> Stream.concat(Stream.of(command.path()), command.aliases().stream())))
                 .doesNotHaveDuplicates()
-                .containsAll(Bundles.lines(Bundles.ROOT.resolve("itests/architecture/src/test/resources/released-commands.txt")));
+                .containsAll(Bundles.lines(
+                        Bundles.ROOT.resolve("itests/architecture/src/test/resources/released-commands.txt")));
     }
 
     @Test
     void aListIsATableInATerminal() {
         assertThat(DECLARED.stream().map(CommandConventionTest::form))
-                .filteredOn(form -> form.words().endsWith(" ls") && form.columns().isEmpty())
+                .filteredOn(
+                        form -> form.words().endsWith(" ls") && form.columns().isEmpty())
                 .extracting(EndpointCommand::words)
                 .isSubsetOf(TABLES_IN_MESSAGES);
     }
 
     @Test
     void everyShownFieldIsInTheResponse() {
-        assertThat(DECLARED).allSatisfy(endpoint -> assertThat(fields(endpoint).keySet())
-                .containsAll(shownFields(endpoint).stream().map(field -> field.split(":", 2)[0]).toList()));
+        assertThat(DECLARED)
+                .allSatisfy(endpoint -> assertThat(fields(endpoint).keySet())
+                        .containsAll(shownFields(endpoint).stream()
+                                .map(field -> field.split(":", 2)[0])
+                                .toList()));
     }
 
     @Test
@@ -154,12 +188,14 @@ class CommandConventionTest {
         for (Endpoint endpoint : DECLARED) {
             Map<String, ApiSchema> fields = fields(endpoint);
             for (String field : shownFields(endpoint)) {
-                Map<String, Object> keywords = fields.getOrDefault(field, ApiSchema.STRING).keywords();
+                Map<String, Object> keywords =
+                        fields.getOrDefault(field, ApiSchema.STRING).keywords();
                 boolean isTime = "date-time".equals(keywords.get("format"));
                 boolean isSize = String.valueOf(keywords.get("type")).contains("integer")
                         && field.matches(".*(bytes|size|capacity|used|free|reserved|available)");
                 String sample = isTime ? "2026-03-01T12:00:00Z" : "1500";
-                if ((isTime || isSize) && ReadableValues.of(field, sample, Instant.EPOCH).equals(sample)) {
+                if ((isTime || isSize)
+                        && ReadableValues.of(field, sample, Instant.EPOCH).equals(sample)) {
                     raw.add(form(endpoint).words() + ": " + field);
                 }
             }
@@ -170,7 +206,10 @@ class CommandConventionTest {
     private static List<String> shownFields(Endpoint endpoint) {
         List<String> named = Stream.concat(
                         form(endpoint).columns().stream().map(EndpointCommand.Column::field),
-                        Pattern.compile("\\{([^}]+)}").matcher(form(endpoint).template()).results().map(field -> field.group(1)))
+                        Pattern.compile("\\{([^}]+)}")
+                                .matcher(form(endpoint).template())
+                                .results()
+                                .map(field -> field.group(1)))
                 .toList();
         return named.isEmpty() ? List.copyOf(fields(endpoint).keySet()) : named;
     }

@@ -1,3 +1,16 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.itests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +50,9 @@ class DeclaredTablesTest {
                         .formatted(
                                 endpoint.method(),
                                 endpoint.path().replace("...}", "}"),
-                                endpoint.command().map(DeclaredTablesTest::usage).orElse(""),
+                                endpoint.command()
+                                        .map(DeclaredTablesTest::usage)
+                                        .orElse(""),
                                 endpoint.summary()))
                 .collect(Collectors.joining());
 
@@ -72,7 +87,8 @@ class DeclaredTablesTest {
         });
 
         assertGenerated(
-                Bundles.ROOT.resolve("bundles/common/src/main/resources/org/pinion/common/features/endpoints.properties"),
+                Bundles.ROOT.resolve(
+                        "bundles/common/src/main/resources/org/pinion/common/features/endpoints.properties"),
                 text.toString());
     }
 

@@ -54,7 +54,9 @@ final class ShippedEndpoints {
             ClassLoader loader = new URLClassLoader(folders.toArray(URL[]::new), Endpoint.class.getClassLoader());
             Map<String, List<Endpoint>> features = new TreeMap<>();
             for (Bundles.Row bundle : bundles) {
-                features.put("pinion-" + bundle.folder().replace('/', '-'), DeclarationReader.read(bundle.classes(), loader));
+                features.put(
+                        "pinion-" + bundle.folder().replace('/', '-'),
+                        DeclarationReader.read(bundle.classes(), loader));
             }
             return Collections.unmodifiableMap(features);
         } catch (IOException e) {

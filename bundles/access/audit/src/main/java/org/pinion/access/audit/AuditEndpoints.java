@@ -86,7 +86,10 @@ final class AuditEndpoints {
                                 ApiSchema.INTEGER.with("default", 50).with("minimum", 0),
                                 "The most entries to show; 0 for all"))
                         .response(Documents.lines(AuditEntry.class))
-                        .command(EndpointCommand.of("audit ls").alias("audit").example("{} --since 1h", "shows the last hour").example("{} --user alice --action unpin", "shows what alice has unpinned")
+                        .command(EndpointCommand.of("audit ls")
+                                .alias("audit")
+                                .example("{} --since 1h", "shows the last hour")
+                                .example("{} --user alice --action unpin", "shows what alice has unpinned")
                                 .column("TIME", "time")
                                 .column("PEER", "peername")
                                 .column("USER", "user")
@@ -104,7 +107,9 @@ final class AuditEndpoints {
                         .tag(TAG)
                         .parameters(FILTERS)
                         .response(Documents.lines(AuditExportLine.class))
-                        .command(EndpointCommand.of("audit export").example("{} --since 24h", "prints the entries of the last day").shownAs("{entry}"))
+                        .command(EndpointCommand.of("audit export")
+                                .example("{} --since 24h", "prints the entries of the last day")
+                                .shownAs("{entry}"))
                         .jsonOf((self, call) -> export(self.search(call, 0))),
                 Endpoint.get(
                                 "AuditStatus",
@@ -112,7 +117,8 @@ final class AuditEndpoints {
                                 "Shows what each peer records, the size of its audit log and the dropped entries")
                         .tag(TAG)
                         .response(Documents.lines(AuditStatus.class))
-                        .command(EndpointCommand.of("audit status").example("{}", "shows whether a peer has dropped entries")
+                        .command(EndpointCommand.of("audit status")
+                                .example("{}", "shows whether a peer has dropped entries")
                                 .column("PEER", "peername")
                                 .column("RECORDING", "recording")
                                 .column("ENTRIES", "entries")

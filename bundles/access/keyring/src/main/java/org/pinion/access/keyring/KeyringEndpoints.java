@@ -77,7 +77,9 @@ public final class KeyringEndpoints implements EndpointProvider {
                 Endpoint.get("SecretList", "/secret", "Shows the fingerprints of the cluster secrets on each peer")
                         .tag(TAG)
                         .response(Documents.lines(SecretFingerprints.class))
-                        .command(EndpointCommand.of("secrets ls").alias("secret ls").example("{}", "shows how far a rotation has come")
+                        .command(EndpointCommand.of("secrets ls")
+                                .alias("secret ls")
+                                .example("{}", "shows how far a rotation has come")
                                 .column("PEER", "peername")
                                 .column("CURRENT", "current")
                                 .column("NEXT", "next")
@@ -86,12 +88,29 @@ public final class KeyringEndpoints implements EndpointProvider {
                         .jsonOf((self, call) -> self.rotation(List.of()).status().entrySet().stream()
                                 .map(peer -> self.row(peer.getKey(), peer.getValue()))
                                 .toList()),
-                step(Endpoint.post("SecretAdd", "/secret/add", "Generates a new cluster secret, which all peers then also accept"),
-                        EndpointCommand.of("secrets create").alias("secret add").example("{}", "begins a rotation"), Rotation::add),
-                step(Endpoint.post("SecretSwitch", "/secret/switch", "Makes all peers dial with the new cluster secret"),
-                        EndpointCommand.of("secrets switch").alias("secret switch").example("{}", "follows \"secrets create\""), Rotation::switchOver),
-                step(Endpoint.post("SecretRemove", "/secret/remove", "Makes all peers accept only the secret that they dial with"),
-                        EndpointCommand.of("secrets rm").alias("secret remove").example("{}", "ends a rotation, or cancels it before the switch"), Rotation::remove));
+                step(
+                        Endpoint.post(
+                                "SecretAdd",
+                                "/secret/add",
+                                "Generates a new cluster secret, which all peers then also accept"),
+                        EndpointCommand.of("secrets create").alias("secret add").example("{}", "begins a rotation"),
+                        Rotation::add),
+                step(
+                        Endpoint.post(
+                                "SecretSwitch", "/secret/switch", "Makes all peers dial with the new cluster secret"),
+                        EndpointCommand.of("secrets switch")
+                                .alias("secret switch")
+                                .example("{}", "follows \"secrets create\""),
+                        Rotation::switchOver),
+                step(
+                        Endpoint.post(
+                                "SecretRemove",
+                                "/secret/remove",
+                                "Makes all peers accept only the secret that they dial with"),
+                        EndpointCommand.of("secrets rm")
+                                .alias("secret remove")
+                                .example("{}", "ends a rotation, or cancels it before the switch"),
+                        Rotation::remove));
     }
 
     private static Declaration<KeyringEndpoints> step(
@@ -100,11 +119,12 @@ public final class KeyringEndpoints implements EndpointProvider {
                 "exclude",
                 ApiSchema.arrayOf(ApiSchema.PEER),
                 "A peer to leave out, by name or ID; it keeps its secret");
-        return endpoint
-                .tag(TAG)
+        return endpoint.tag(TAG)
                 .parameters(exclude)
                 .response(Documents.json(CommandResult.class))
-                .command(command.describedAs("A rotation has three steps: \"secrets create\", \"secrets switch\" and \"secrets rm\". The members stay connected throughout.").shownAs("{message}"))
+                .command(command.describedAs(
+                                "A rotation has three steps: \"secrets create\", \"secrets switch\" and \"secrets rm\". The members stay connected throughout.")
+                        .shownAs("{message}"))
                 .jsonOf((self, call) -> new CommandResult(self.run(call.texts(exclude.name()), action)));
     }
 

@@ -48,7 +48,8 @@ final class QuotaEndpoints implements EndpointProvider {
     /** Its simple name is that of the limits in this package. */
     private static final Class<org.pinion.json.model.requests.Quota> QUOTA = org.pinion.json.model.requests.Quota.class;
 
-    private static final Parameter USER = Parameter.path("user", ApiSchema.USER, "A user's name, or * for the default quota");
+    private static final Parameter USER =
+            Parameter.path("user", ApiSchema.USER, "A user's name, or * for the default quota");
 
     private final RequestServices services;
     private final RequestChanges changes;
@@ -74,7 +75,17 @@ final class QuotaEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Documents.lines(QUOTA))
-                        .command(EndpointCommand.of("quotas ls").alias("quota ls").example("{}", "shows how much each user has pinned").terminalColumn("USER", "user").terminalColumn("SIZE", "bytes:size").terminalColumn("MAX SIZE", "max_bytes:limit").terminalColumn("PINS", "pins").terminalColumn("MAX PINS", "max_pins:limit").terminalColumn("UNFINISHED", "unfinished").terminalColumn("MAX UNFINISHED", "max_unfinished:limit").shownAs("{message}"))
+                        .command(EndpointCommand.of("quotas ls")
+                                .alias("quota ls")
+                                .example("{}", "shows how much each user has pinned")
+                                .terminalColumn("USER", "user")
+                                .terminalColumn("SIZE", "bytes:size")
+                                .terminalColumn("MAX SIZE", "max_bytes:limit")
+                                .terminalColumn("PINS", "pins")
+                                .terminalColumn("MAX PINS", "max_pins:limit")
+                                .terminalColumn("UNFINISHED", "unfinished")
+                                .terminalColumn("MAX UNFINISHED", "max_unfinished:limit")
+                                .shownAs("{message}"))
                         .jsonOf(QuotaEndpoints::list),
                 Endpoint.get("Quota", "/quotas/{user}", "Shows the quota and the usage of a user")
                         .tag(TAG)
@@ -82,7 +93,10 @@ final class QuotaEndpoints implements EndpointProvider {
                         .callerScoped()
                         .parameters(USER)
                         .response(Documents.json(QUOTA))
-                        .command(EndpointCommand.of("quotas show", "user").alias("quota show").example("{} alice", "shows the limits and the usage of alice").shownAs("{message}"))
+                        .command(EndpointCommand.of("quotas show", "user")
+                                .alias("quota show")
+                                .example("{} alice", "shows the limits and the usage of alice")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.current(readable(call, call.text("user")))),
                 Endpoint.post("SetQuota", "/quotas/{user}", "Sets limits for a user, or the default limits")
                         .tag(TAG)
@@ -92,7 +106,11 @@ final class QuotaEndpoints implements EndpointProvider {
                                 limit("pins", "The number of the user's pins"),
                                 limit("unfinished", "The number of the user's pins without a complete copy"))
                         .response(Documents.json(QUOTA))
-                        .command(EndpointCommand.of("quotas set", "user").alias("quota set").example("{} --bytes 50GB --pins 10000 alice", "limits alice").example("{} --bytes 10GB '*'", "sets the default for all users").shownAs("{message}"))
+                        .command(EndpointCommand.of("quotas set", "user")
+                                .alias("quota set")
+                                .example("{} --bytes 50GB --pins 10000 alice", "limits alice")
+                                .example("{} --bytes 10GB '*'", "sets the default for all users")
+                                .shownAs("{message}"))
                         .jsonOf(QuotaEndpoints::set),
                 Endpoint.delete(
                                 "RemoveQuota",
@@ -101,7 +119,10 @@ final class QuotaEndpoints implements EndpointProvider {
                         .tag(TAG)
                         .parameters(USER)
                         .response(Documents.json(QUOTA))
-                        .command(EndpointCommand.of("quotas rm", "user").alias("quota rm").example("{} alice", "applies the default limits to alice again").shownAs("{message}"))
+                        .command(EndpointCommand.of("quotas rm", "user")
+                                .alias("quota rm")
+                                .example("{} alice", "applies the default limits to alice again")
+                                .shownAs("{message}"))
                         .jsonOf(QuotaEndpoints::remove),
                 Endpoint.get(
                                 "Requests",
@@ -111,11 +132,11 @@ final class QuotaEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .callerScoped()
                         .parameters(
-                                Parameter.query(
-                                        "user", ApiSchema.USER, "Whose requests to list; by default your own"),
+                                Parameter.query("user", ApiSchema.USER, "Whose requests to list; by default your own"),
                                 Parameter.query("cid", ApiSchema.CID, "List who has requested this CID"))
                         .response(Documents.lines(UserRequest.class))
-                        .command(EndpointCommand.of("requests ls").example("{} --user alice", "lists what alice has pinned")
+                        .command(EndpointCommand.of("requests ls")
+                                .example("{} --user alice", "lists what alice has pinned")
                                 .column("ID", "id")
                                 .column("USER", "user")
                                 .column("CID", "cid")
@@ -130,7 +151,9 @@ final class QuotaEndpoints implements EndpointProvider {
                         .permission(Permission.WRITE)
                         .parameters(Parameter.path("user", ApiSchema.USER, "A user's name"))
                         .response(Documents.json(EndedRequests.class))
-                        .command(EndpointCommand.of("requests rm", "user").example("{} alice", "unpins everything that only alice wants").shownAs("{message}"))
+                        .command(EndpointCommand.of("requests rm", "user")
+                                .example("{} alice", "unpins everything that only alice wants")
+                                .shownAs("{message}"))
                         .jsonOf(QuotaEndpoints::end));
     }
 
@@ -248,7 +271,8 @@ final class QuotaEndpoints implements EndpointProvider {
                     .map(this::describe);
         }
         if (user.isEmpty()) {
-            throw new IllegalArgumentException("name a user or a CID; \"quotas ls\" lists the users that have requests");
+            throw new IllegalArgumentException(
+                    "name a user or a CID; \"quotas ls\" lists the users that have requests");
         }
         services.indexer().refresh();
         return services.rows().newestFirst(user, Long.MAX_VALUE).map(this::describe);

@@ -13,10 +13,10 @@
  */
 package org.pinion.api.content;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -90,14 +90,16 @@ public final class ContentApi implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
-        return Stream.concat(Declaration.bind(ResolveEndpoints.declarations(), resolving).stream(), Declaration.bind(declarations(), this).stream()).toList();
+        return Stream.concat(
+                        Declaration.bind(ResolveEndpoints.declarations(), resolving).stream(),
+                        Declaration.bind(declarations(), this).stream())
+                .toList();
     }
 
     static List<Declaration<ContentApi>> declarations() {
         Parameter filename = Parameter.query("filename", ApiSchema.STRING, "The name of the download");
         Parameter after = Parameter.query("after", ApiSchema.STRING, "Begin behind the entry of this name");
         return List.of(
-                
                 endpoint("ContentStat", "stat", "Describes a file or a directory")
                         .parameters(Parameter.query(
                                 "sniff",
@@ -124,12 +126,16 @@ public final class ContentApi implements EndpointProvider {
                 endpoint("ContentTar", "tar", "Downloads a file or a directory as a tar archive")
                         .parameters(filename)
                         .response(new Payload(InertResponses.TAR, ApiSchema.BINARY))
-                        .completedBy((self, builder) -> builder.raw(self.download((exchange, read) -> InertResponses.tar(
-                                exchange, read, self.executors.clock().instant().getEpochSecond())))),
+                        .completedBy(
+                                (self, builder) -> builder.raw(self.download((exchange, read) -> InertResponses.tar(
+                                        exchange,
+                                        read,
+                                        self.executors.clock().instant().getEpochSecond())))),
                 endpoint("ContentTree", "tree", "Reads a page of a directory tree with its small files")
                         .parameters(after)
                         .response(new Payload(InertResponses.BINARY, ApiSchema.BINARY))
-                        .completedBy((self, builder) -> builder.raw(self.download((exchange, read) -> InertResponses.tree(exchange, read, self.executors::nanoTime)))),
+                        .completedBy((self, builder) -> builder.raw(self.download(
+                                (exchange, read) -> InertResponses.tree(exchange, read, self.executors::nanoTime)))),
                 endpoint("ContentCar", "car", "Downloads all blocks of a DAG as a CAR")
                         .parameters(filename)
                         .response(new Payload(CarArchive.MEDIA_TYPE, ApiSchema.BINARY))

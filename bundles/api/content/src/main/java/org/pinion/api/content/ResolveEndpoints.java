@@ -36,10 +36,10 @@ record ResolveEndpoints(ContentResolver resolver, ContentNames names) {
             .asRequired();
 
     static List<Declaration<ResolveEndpoints>> declarations() {
-return List.of(content(), peer());
-}
+        return List.of(content(), peer());
+    }
 
-private static Declaration<ResolveEndpoints> content() {
+    private static Declaration<ResolveEndpoints> content() {
         return endpoint("ResolveContent", "content", "Resolves a reference to content")
                 .parameters(
                         PATH,

@@ -13,22 +13,22 @@
  */
 package org.pinion.api.restapi;
 
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
-import org.pinion.spi.endpoint.Declaration;
-import org.pinion.spi.endpoint.EndpointRegistry;
 import static org.pinion.spi.endpoint.ApiSchema.BOOLEAN;
 import static org.pinion.spi.endpoint.ApiSchema.OBJECT;
 import static org.pinion.spi.endpoint.ApiSchema.STRING;
 import static org.pinion.spi.endpoint.ApiSchema.arrayOf;
 import static org.pinion.spi.endpoint.ApiSchema.choice;
 
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
@@ -45,7 +45,8 @@ public final class CommandList {
             .field("choices", arrayOf(STRING))
             .field("description", STRING)
             .named("CommandParameter");
-    private static final ApiSchema COLUMNS = arrayOf(OBJECT.field("title", STRING).field("field", STRING));
+    private static final ApiSchema COLUMNS =
+            arrayOf(OBJECT.field("title", STRING).field("field", STRING));
     private static final ApiSchema COMMAND = OBJECT.field("words", STRING)
             .field("summary", STRING)
             .field("method", STRING)

@@ -29,7 +29,8 @@ import org.pinion.spi.endpoint.Endpoint;
 /** Reads the endpoints of a shipped bundle without a peer, for the build and for tests. */
 public final class DeclarationReader {
     /** How a class file spells a method without parameters that returns a list of declarations. */
-    private static final String SIGNATURE = "()Ljava/util/List<L" + Declaration.class.getName().replace('.', '/') + "<";
+    private static final String SIGNATURE =
+            "()Ljava/util/List<L" + Declaration.class.getName().replace('.', '/') + "<";
 
     private DeclarationReader() {}
 
@@ -53,7 +54,9 @@ public final class DeclarationReader {
         List<Endpoint> endpoints = new ArrayList<>();
         try (Stream<Path> files = Files.walk(root)) {
             for (Path file : files.sorted().toList()) {
-                String name = root.relativize(file).toString().replace(root.getFileSystem().getSeparator(), ".");
+                String name = root.relativize(file)
+                        .toString()
+                        .replace(root.getFileSystem().getSeparator(), ".");
                 if (name.startsWith("org.pinion.")
                         && name.endsWith(".class")
                         && Files.readString(file, StandardCharsets.ISO_8859_1).contains(SIGNATURE)) {

@@ -13,6 +13,7 @@
  */
 package org.pinion.api.restapi;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;

@@ -82,7 +82,8 @@ final class HealthRoutes {
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .response(Payload.json(Schemas.CONNECT_GRAPH))
-                        .rawOf((self, exchange) -> Replies.later(exchange, self.peers.call(all -> all.graph()), JsonRecords::graph)),
+                        .rawOf((self, exchange) ->
+                                Replies.later(exchange, self.peers.call(all -> all.graph()), JsonRecords::graph)),
                 Endpoint.get("Alerts", "/health/alerts", "Lists the latest alerts, newest first")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)

@@ -13,18 +13,17 @@
  */
 package org.pinion.api.restapi;
 
-import org.pinion.spi.endpoint.EndpointRegistry;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;

@@ -13,7 +13,6 @@
  */
 package org.pinion.api.restapi;
 
-import org.pinion.spi.endpoint.Declaration;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -40,6 +39,7 @@ import org.pinion.common.RecoverySecrets;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.EndpointRegistry;

@@ -62,7 +62,8 @@ final class PeerRoutes {
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Payload.json(Schemas.PEER))
-                        .rawOf((self, exchange) -> Replies.later(exchange, self.peers.call(all -> all.id()), JsonRecords::peer)),
+                        .rawOf((self, exchange) ->
+                                Replies.later(exchange, self.peers.call(all -> all.id()), JsonRecords::peer)),
                 Endpoint.get("Version", "/version", "Returns the version of this peer")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
@@ -75,8 +76,8 @@ final class PeerRoutes {
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Payload.lines(Schemas.PEER))
-                        .rawOf((self, exchange) ->
-                                Replies.lines(self.executors, exchange, self.peers.get().list(), JsonRecords::peer)),
+                        .rawOf((self, exchange) -> Replies.lines(
+                                self.executors, exchange, self.peers.get().list(), JsonRecords::peer)),
                 Endpoint.get(
                                 "SettingDifferences",
                                 "/config/diff/{peer}",

@@ -13,13 +13,13 @@
  */
 package org.pinion.api.restapi;
 
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;

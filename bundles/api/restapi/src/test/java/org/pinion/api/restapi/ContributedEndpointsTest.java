@@ -272,7 +272,9 @@ class ContributedEndpointsTest {
         contribute(Endpoint.get("Waves", "/waves", "")
                 .command(EndpointCommand.of("waves ls").alias("wave").terminalColumn("NAME", "name"))
                 .json(call -> 1));
-        contribute(Endpoint.get("Other", "/other", "").command(EndpointCommand.of("wave")).json(call -> 2));
+        contribute(Endpoint.get("Other", "/other", "")
+                .command(EndpointCommand.of("wave"))
+                .json(call -> 2));
 
         JsonNode commands = JSON.readTree(get("/commands").substring(4));
         assertThat(commands.at("/0/aliases/0").asText()).isEqualTo("wave");

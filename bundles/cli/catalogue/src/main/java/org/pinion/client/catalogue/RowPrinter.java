@@ -13,7 +13,6 @@
  */
 package org.pinion.client.catalogue;
 
-import org.pinion.client.catalogue.json.ReadableValues;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,9 +20,9 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.client.TerminalText;
-import org.pinion.client.TextRenderer;
 import org.pinion.client.TextTable;
 import org.pinion.client.catalogue.json.JsonRows;
+import org.pinion.client.catalogue.json.ReadableValues;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointCommand.Column;
@@ -146,7 +145,9 @@ final class RowPrinter {
                         .map(Column::field)
                         .map(field -> line(field.isEmpty() ? JsonRows.text(row) : readable(field, cell(row, field))))
                         .toList();
-                if (columns.get(0).terminalOnly() && cells.get(0).isEmpty() && !form.template().isEmpty()) {
+                if (columns.get(0).terminalOnly()
+                        && cells.get(0).isEmpty()
+                        && !form.template().isEmpty()) {
                     call.print(table.finish());
                     template(row);
                 } else {

@@ -1,3 +1,16 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.cli.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +50,8 @@ class TerminalRowsTest {
                 {"message":"peer2 did not respond"}
                 """);
 
-        assertThat(printed(TERMINAL, "boxes ls")).isEqualTo("NAME  MAX\na     1.5 kB\nb     unlimited\npeer2 did not respond\n");
+        assertThat(printed(TERMINAL, "boxes ls"))
+                .isEqualTo("NAME  MAX\na     1.5 kB\nb     unlimited\npeer2 did not respond\n");
         assertThat(printed(Terminal.NONE, "boxes ls"))
                 .isEqualTo("first\nsecond\npeer2 did not respond\n")
                 .isEqualTo(printed(TERMINAL, "--enc text boxes ls"));
@@ -66,8 +80,10 @@ class TerminalRowsTest {
     void oneItemAlsoShowsItsExactValues() {
         bench.answer("GET /box", "{\"bytes\":1500,\"last\":{\"finished\":\"2026-11-22T11:59:15Z\"}}");
 
-        assertThat(printed(TERMINAL, "boxes show")).isEqualTo("bytes: 1500 (1.5 kB)\nlast.finished: 2026-11-22T11:59:15Z (45s ago)\n");
-        assertThat(printed(Terminal.NONE, "boxes show")).isEqualTo("bytes: 1500\nlast.finished: 2026-11-22T11:59:15Z\n");
+        assertThat(printed(TERMINAL, "boxes show"))
+                .isEqualTo("bytes: 1500 (1.5 kB)\nlast.finished: 2026-11-22T11:59:15Z (45s ago)\n");
+        assertThat(printed(Terminal.NONE, "boxes show"))
+                .isEqualTo("bytes: 1500\nlast.finished: 2026-11-22T11:59:15Z\n");
     }
 
     @Test

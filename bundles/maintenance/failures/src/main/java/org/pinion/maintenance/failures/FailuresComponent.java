@@ -88,7 +88,8 @@ public final class FailuresComponent implements ProblemSource, FigureSource {
                 ? List.of()
                 : List.of(new Problem(
                         "pins-past-deadline",
-                        count + " pins failed until their deadline and are no longer retried; list them with \"failures ls"
+                        count
+                                + " pins failed until their deadline and are no longer retried; list them with \"failures ls"
                                 + " --reason deadline\", then use \"failures retry\" or \"failures rm\"",
                         deadlines.pastDeadlineSince()));
     }

@@ -99,12 +99,20 @@ final class PlacementEndpoints implements EndpointProvider {
                                 Parameter.query(Rules.EXCLUDE, terms, "No peers with TAG=VALUE or peer=NAME"),
                                 Parameter.query(Rules.SPREAD, TEXT, "The tag to spread the copies over"))
                         .response(Documents.json(PlacementExplanation.class))
-                        .command(EndpointCommand.of("explain", "cid").example("{} photos", "explains where the pin named photos is").example("{} --replication 2 --spread region photos", "shows where other rules would put it").shownAs("{message}"))
+                        .command(EndpointCommand.of("explain", "cid")
+                                .example("{} photos", "explains where the pin named photos is")
+                                .example(
+                                        "{} --replication 2 --spread region photos",
+                                        "shows where other rules would put it")
+                                .shownAs("{message}"))
                         .jsonOf(PlacementEndpoints::explain),
                 Endpoint.get("Placement", "/placement", "Shows the default placement rules and the tags of all peers")
                         .permission(Permission.READ)
                         .response(Documents.json(PlacementOverview.class))
-                        .command(EndpointCommand.of("placement status").alias("placement").example("{}", "shows the tags that rules can use").shownAs("{message}"))
+                        .command(EndpointCommand.of("placement status")
+                                .alias("placement")
+                                .example("{}", "shows the tags that rules can use")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.overview()),
                 Endpoint.get(
                                 "PlacementViolations",
@@ -115,7 +123,8 @@ final class PlacementEndpoints implements EndpointProvider {
                                 Parameter.query("limit", limit, "The most pins to list"),
                                 Parameter.query("after", TEXT, "The last CID of the previous page"))
                         .response(Documents.lines(PlacementViolation.class))
-                        .command(EndpointCommand.of("placement violations").example("{} --limit 20", "lists the first 20")
+                        .command(EndpointCommand.of("placement violations")
+                                .example("{} --limit 20", "lists the first 20")
                                 .column("CID", "cid")
                                 .column("KIND", "kind")
                                 .column("REASON", "reason"))

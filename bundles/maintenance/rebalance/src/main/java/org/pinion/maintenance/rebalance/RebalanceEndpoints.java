@@ -70,7 +70,10 @@ final class RebalanceEndpoints implements AutoCloseable {
                                 LISTED_MOVES)
                         .response(() -> Payload.lines(ApiSchema.oneOf(
                                 Documents.schema(RebalanceStatus.class), Documents.schema(RebalancePlan.class))))
-                        .command(command("rebalance start").alias("rebalance").example("{} --plan", "shows what would move").example("{} --wait", "moves the copies, for example after a peer has joined"))
+                        .command(command("rebalance start")
+                                .alias("rebalance")
+                                .example("{} --plan", "shows what would move")
+                                .example("{} --wait", "moves the copies, for example after a peer has joined"))
                         .jsonOf(RebalanceEndpoints::start),
                 Endpoint.get("RebalancePlan", "/rebalance/plan", "Shows what a rebalance would move")
                         .tag("maintenance")
@@ -91,7 +94,8 @@ final class RebalanceEndpoints implements AutoCloseable {
                         .tag("maintenance")
                         .permission(Permission.READ)
                         .response(Documents.lines(RebalanceStatus.class))
-                        .command(command("rebalance wait").example("{}", "shows the progress; interrupting it does not stop the rebalance"))
+                        .command(command("rebalance wait")
+                                .example("{}", "shows the progress; interrupting it does not stop the rebalance"))
                         .jsonOf((self, call) -> self.watch(self.service::status)),
                 Endpoint.delete("StopRebalance", "/rebalance", "Stops the rebalance; moves in flight are completed")
                         .tag("maintenance")

@@ -13,13 +13,13 @@
  */
 package org.pinion.maintenance.repair;
 
-import org.pinion.spi.endpoint.Declaration;
 import java.util.List;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.repair.PeerState;
 import org.pinion.json.model.repair.RepairPause;
 import org.pinion.json.model.repair.RepairStatus;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.Parameter;
@@ -36,39 +36,54 @@ final class RepairEndpoints {
     private RepairEndpoints() {}
 
     static List<Endpoint> of(RepairCommands commands) {
-return Declaration.bind(declarations(), commands);
-}
+        return Declaration.bind(declarations(), commands);
+    }
 
-static List<Declaration<RepairCommands>> declarations() {
+    static List<Declaration<RepairCommands>> declarations() {
         return List.of(
                 Endpoint.get("RepairStatus", "/repair", "Shows what the replica controller is doing")
                         .tag(TAG)
                         .permission(Permission.READ)
                         .response(Documents.json(RepairStatus.class))
-                        .command(EndpointCommand.of("repair status").example("{}", "shows whether copies are being replaced").shownAs("{message}"))
+                        .command(EndpointCommand.of("repair status")
+                                .example("{}", "shows whether copies are being replaced")
+                                .shownAs("{message}"))
                         .jsonOf((commands, call) -> commands.status()),
                 Endpoint.post("RepairPause", "/repair/pause", "Starts no more repairs, drains or rebalance moves")
                         .tag(TAG)
                         .response(Documents.json(RepairPause.class))
-                        .command(EndpointCommand.of("repair pause").example("{}", "holds all moves until \"repair resume\"").shownAs("{message}"))
+                        .command(EndpointCommand.of("repair pause")
+                                .example("{}", "holds all moves until \"repair resume\"")
+                                .shownAs("{message}"))
                         .jsonOf((commands, call) -> commands.setPaused(true)),
                 Endpoint.post("RepairResume", "/repair/resume", "Ends a pause of the moves")
                         .tag(TAG)
                         .response(Documents.json(RepairPause.class))
-                        .command(EndpointCommand.of("repair resume").example("{}", "lets the moves continue").shownAs("{message}"))
+                        .command(EndpointCommand.of("repair resume")
+                                .example("{}", "lets the moves continue")
+                                .shownAs("{message}"))
                         .jsonOf((commands, call) -> commands.setPaused(false)),
                 Endpoint.get("PeerStates", "/repair/peers", "Lists the states of the peers and the progress of drains")
                         .tag(TAG)
                         .permission(Permission.READ)
                         .response(Documents.lines(PeerState.class))
-                        .command(EndpointCommand.of("peers states").example("{}", "shows whether a peer is safe to remove")
+                        .command(EndpointCommand.of("peers states")
+                                .example("{}", "shows whether a peer is safe to remove")
                                 .column("NAME", "name")
                                 .column("ID", "peer")
                                 .column("STATE", "state")
                                 .column("DETAILS", "message"))
                         .jsonOf((commands, call) -> commands.peers()),
-                leave("PeerDrain", "drain", "Moves a peer's pins to other peers and allocates no new ones to it", "empties peer3, and waits until it is safe to remove"),
-                leave( "PeerRetire", "retire", "Gives a peer up for good and replaces its copies at once", "replaces the copies of peer3, whose machine is lost"),
+                leave(
+                        "PeerDrain",
+                        "drain",
+                        "Moves a peer's pins to other peers and allocates no new ones to it",
+                        "empties peer3, and waits until it is safe to remove"),
+                leave(
+                        "PeerRetire",
+                        "retire",
+                        "Gives a peer up for good and replaces its copies at once",
+                        "replaces the copies of peer3, whose machine is lost"),
                 Endpoint.post(
                                 "PeerResume",
                                 "/repair/peers/{peer}/resume",
@@ -76,16 +91,21 @@ static List<Declaration<RepairCommands>> declarations() {
                         .tag(TAG)
                         .parameters(PEER)
                         .response(Documents.json(PeerState.class))
-                        .command(EndpointCommand.of("peers resume", "peer").example("{} peer3", "allocates pins to peer3 again").shownAs(ROW))
+                        .command(EndpointCommand.of("peers resume", "peer")
+                                .example("{} peer3", "allocates pins to peer3 again")
+                                .shownAs(ROW))
                         .jsonOf((commands, call) -> commands.resume(call.text("peer"))));
     }
 
-    private static Declaration<RepairCommands> leave( String name, String verb, String summary, String remark) {
+    private static Declaration<RepairCommands> leave(String name, String verb, String summary, String remark) {
         return Endpoint.post(name, "/repair/peers/{peer}/" + verb, summary)
                 .tag(TAG)
                 .parameters(PEER, WAIT)
                 .response(Documents.lines(PeerState.class))
-                .command(EndpointCommand.of("peers " + verb, "peer").example("{} --wait peer3", remark).shownAs(ROW))
-                .jsonOf((commands, call) -> commands.leave(call.text("peer"), verb.equals("retire"), call.flag("wait")));
+                .command(EndpointCommand.of("peers " + verb, "peer")
+                        .example("{} --wait peer3", remark)
+                        .shownAs(ROW))
+                .jsonOf((commands, call) ->
+                        commands.leave(call.text("peer"), verb.equals("retire"), call.flag("wait")));
     }
 }

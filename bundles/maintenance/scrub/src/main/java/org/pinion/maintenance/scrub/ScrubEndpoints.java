@@ -68,28 +68,46 @@ final class ScrubEndpoints implements EndpointProvider {
 
     static List<Declaration<ScrubEndpoints>> declarations() {
         return List.of(
-                Endpoint.get(
-                                        "ScrubStatus", "/scrub", "Shows the progress and the findings of the scrub").tag("maintenance").parameters(PEER).command(EndpointCommand.of("scrub status", "peer").example("{}", "shows whether a peer has found damage").shownAs("{message}"))
+                Endpoint.get("ScrubStatus", "/scrub", "Shows the progress and the findings of the scrub")
+                        .tag("maintenance")
+                        .parameters(PEER)
+                        .command(EndpointCommand.of("scrub status", "peer")
+                                .example("{}", "shows whether a peer has found damage")
+                                .shownAs("{message}"))
                         .permission(Permission.READ)
                         .response(Documents.lines(ScrubStatus.class))
                         .jsonOf((self, call) -> self.statuses(call, "status", ScrubTexts::status)),
-                Endpoint.post("ScrubStart", "/scrub/start", "Starts a scrub, or resumes a paused one").tag("maintenance").parameters(PEER).command(EndpointCommand.of("scrub start", "peer").example("{} peer1", "verifies the blocks of peer1 now").shownAs("{message}"))
+                Endpoint.post("ScrubStart", "/scrub/start", "Starts a scrub, or resumes a paused one")
+                        .tag("maintenance")
+                        .parameters(PEER)
+                        .command(EndpointCommand.of("scrub start", "peer")
+                                .example("{} peer1", "verifies the blocks of peer1 now")
+                                .shownAs("{message}"))
                         .response(Documents.lines(ScrubStatus.class))
                         .jsonOf((self, call) -> self.control(call, "start")),
-                Endpoint.post("ScrubPause", "/scrub/pause", "Pauses the scrub for 24 hours").tag("maintenance").parameters(PEER).command(EndpointCommand.of("scrub pause", "peer").example("{}", "pauses the scrub on all peers").shownAs("{message}"))
+                Endpoint.post("ScrubPause", "/scrub/pause", "Pauses the scrub for 24 hours")
+                        .tag("maintenance")
+                        .parameters(PEER)
+                        .command(EndpointCommand.of("scrub pause", "peer")
+                                .example("{}", "pauses the scrub on all peers")
+                                .shownAs("{message}"))
                         .response(Documents.lines(ScrubStatus.class))
                         .jsonOf((self, call) -> self.control(call, "pause")),
-                Endpoint.get(
-                                        "ScrubCopies",
-                                        "/scrub/copies/{cid}",
-                                        "Shows when each copy of a pin was last verified").tag("maintenance").parameters(Parameter.path("cid", ApiSchema.CID, "The CID or name of the pin")).command(EndpointCommand.of("scrub copies", "cid").example("{} photos", "shows the copies of the pin named photos").shownAs("{message}"))
+                Endpoint.get("ScrubCopies", "/scrub/copies/{cid}", "Shows when each copy of a pin was last verified")
+                        .tag("maintenance")
+                        .parameters(Parameter.path("cid", ApiSchema.CID, "The CID or name of the pin"))
+                        .command(EndpointCommand.of("scrub copies", "cid")
+                                .example("{} photos", "shows the copies of the pin named photos")
+                                .shownAs("{message}"))
                         .permission(Permission.READ)
                         .response(Documents.lines(ScrubbedCopy.class))
                         .jsonOf(ScrubEndpoints::copies),
-                Endpoint.get(
-                                        "ScrubDamage",
-                                        "/scrub/damage",
-                                        "Lists the damaged blocks that the scrub could not repair").tag("maintenance").parameters(PEER).command(EndpointCommand.of("scrub damage", "peer").example("{}", "lists the blocks with the reasons").shownAs("{message}"))
+                Endpoint.get("ScrubDamage", "/scrub/damage", "Lists the damaged blocks that the scrub could not repair")
+                        .tag("maintenance")
+                        .parameters(PEER)
+                        .command(EndpointCommand.of("scrub damage", "peer")
+                                .example("{}", "lists the blocks with the reasons")
+                                .shownAs("{message}"))
                         .permission(Permission.READ)
                         .response(Documents.lines(DamagedBlock.class))
                         .jsonOf(ScrubEndpoints::damage));

@@ -63,7 +63,9 @@ final class UsageEndpoints implements EndpointProvider {
                 Endpoint.get("Usage", "/usage", "Lists the pins, capacity and fill of each peer")
                         .permission(Permission.READ)
                         .response(Documents.lines(PeerUsage.class))
-                        .command(EndpointCommand.of("usage ls").alias("usage").example("{}", "shows how full each peer is")
+                        .command(EndpointCommand.of("usage ls")
+                                .alias("usage")
+                                .example("{}", "shows how full each peer is")
                                 .column("PEER", "peername")
                                 .column("ONLINE", "online")
                                 .column("PINS", "pins")
@@ -78,7 +80,8 @@ final class UsageEndpoints implements EndpointProvider {
                 Endpoint.get("UsageTotal", "/usage/total", "Returns the total size of the pin set")
                         .permission(Permission.READ)
                         .response(Documents.json(TotalUsage.class))
-                        .command(withSums(EndpointCommand.of("usage total").example("{}", "shows the size of one copy and of all replicas")))
+                        .command(withSums(EndpointCommand.of("usage total")
+                                .example("{}", "shows the size of one copy and of all replicas")))
                         .jsonOf((self, call) -> self.total()),
                 Endpoint.get(
                                 "UsageByMetadata",
@@ -92,7 +95,9 @@ final class UsageEndpoints implements EndpointProvider {
                                         limit,
                                         "How many of the largest values to list; the others share one row"))
                         .response(Documents.lines(MetadataUsage.class))
-                        .command(withSums(EndpointCommand.of("usage by", "key").example("{} project", "sums the pins by their metadata key \"project\"").column("VALUE", "label")))
+                        .command(withSums(EndpointCommand.of("usage by", "key")
+                                .example("{} project", "sums the pins by their metadata key \"project\"")
+                                .column("VALUE", "label")))
                         .jsonOf((self, call) -> self.byMetadata(call.text("key"), (int) call.integer("limit"))));
     }
 

@@ -111,7 +111,10 @@ public final class SealingComponent {
                 .tag("Cluster secret")
                 .sensitive()
                 .response(Documents.json(RecoverySecret.class))
-                .command(EndpointCommand.of("secrets recovery").alias("secret recovery").example("{}", "prints the secret; store it apart from the backups").shownAs("{secret}"))
+                .command(EndpointCommand.of("secrets recovery")
+                        .alias("secret recovery")
+                        .example("{}", "prints the secret; store it apart from the backups")
+                        .shownAs("{secret}"))
                 .jsonOf((self, call) -> self.keyrings.get().recoverySecret()));
     }
 

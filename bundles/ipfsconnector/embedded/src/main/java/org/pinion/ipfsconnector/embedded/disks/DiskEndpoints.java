@@ -69,20 +69,24 @@ public final class DiskEndpoints implements EndpointProvider {
 
     static List<Declaration<DiskEndpoints>> declarations() {
         Parameter folder = Parameter.query(
-                        "folder", ApiSchema.STRING.with("format", "disk"), "The absolute path of the disk's folder on the peer")
+                        "folder",
+                        ApiSchema.STRING.with("format", "disk"),
+                        "The absolute path of the disk's folder on the peer")
                 .asRequired();
         return List.of(
                 Endpoint.get("DiskList", "/disks", "Lists the disks on which this peer keeps blocks")
                         .response(Documents.array(DiskStatus.class))
-                        .command(EndpointCommand.of("disks ls").example("{}", "shows the state and the free space of each disk")
+                        .command(EndpointCommand.of("disks ls")
+                                .example("{}", "shows the state and the free space of each disk")
                                 .column("FOLDER", "folder")
                                 .column("STATE", "state")
                                 .column("USED", "used_bytes:size")
                                 .column("FREE", "free_bytes:size")
                                 .column("CAPACITY", "capacity_bytes:size")
                                 .column("NOTE", "failure"))
-                        .jsonOf((self, call) ->
-                                self.disks().disks().stream().map(DiskEndpoints::row).toList()),
+                        .jsonOf((self, call) -> self.disks().disks().stream()
+                                .map(DiskEndpoints::row)
+                                .toList()),
                 Endpoint.post("DiskAdd", "/disks", "Adds a disk to this peer, changes its capacity, or ends its drain")
                         .sensitive()
                         .parameters(
@@ -92,13 +96,17 @@ public final class DiskEndpoints implements EndpointProvider {
                                         ApiSchema.STRING,
                                         "The most that blocks may take, such as 4TB; by default the whole file system"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("disks add", "folder").example("{} --capacity 4TB /mnt/a", "stores up to 4 TB in a folder that exists").shownAs("{message}"))
+                        .command(EndpointCommand.of("disks add", "folder")
+                                .example("{} --capacity 4TB /mnt/a", "stores up to 4 TB in a folder that exists")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.change(
                                 call, (changes, path) -> changes.add(path, call.text("capacity")) + self.limitNote())),
                 Endpoint.post("DiskDrain", "/disks/drain", "Moves the blocks of a disk to this peer's other disks")
                         .parameters(folder)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("disks drain", "folder").example("{} /mnt/a", "empties a disk before it is removed").shownAs("{message}"))
+                        .command(EndpointCommand.of("disks drain", "folder")
+                                .example("{} /mnt/a", "empties a disk before it is removed")
+                                .shownAs("{message}"))
                         .jsonOf((self, call) -> self.change(call, DiskChanges::drain)),
                 Endpoint.delete("DiskRemove", "/disks", "Removes a drained or failed disk from this peer")
                         .parameters(
@@ -108,8 +116,11 @@ public final class DiskEndpoints implements EndpointProvider {
                                         ApiSchema.BOOLEAN,
                                         "Gives up the blocks of a failed disk that are not repaired yet"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("disks rm", "folder").example("{} /mnt/a", "removes a disk after \"disks drain\"").shownAs("{message}"))
-                        .jsonOf((self, call) -> self.change(call, (changes, path) -> changes.remove(path, call.flag("force")))));
+                        .command(EndpointCommand.of("disks rm", "folder")
+                                .example("{} /mnt/a", "removes a disk after \"disks drain\"")
+                                .shownAs("{message}"))
+                        .jsonOf((self, call) ->
+                                self.change(call, (changes, path) -> changes.remove(path, call.flag("force")))));
     }
 
     /** Serialized, because a change relies on the states that it has checked. */

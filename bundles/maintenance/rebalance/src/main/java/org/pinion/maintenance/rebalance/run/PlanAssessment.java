@@ -74,7 +74,8 @@ public record PlanAssessment(boolean even, String summary, List<String> obstacle
             causes.add(pins.moving() + " of " + pins.all() + " pins are being moved already");
         }
         if (!even && !plan.input().unmovable().isEmpty()) {
-            obstacles.add("moves of " + plan.input().unmovable().size() + " pins failed; see `failures ls` and the log");
+            obstacles.add(
+                    "moves of " + plan.input().unmovable().size() + " pins failed; see `failures ls` and the log");
         }
         String everyPeer =
                 offline.isEmpty() && participants.excluded().isEmpty() ? "every peer" : "every peer that takes part";
