@@ -65,6 +65,21 @@
       <artifactId>org.pinion.api.restapi</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.api.common</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.lists</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.cli.ctl</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Writes the reports that the test summary is tested with. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

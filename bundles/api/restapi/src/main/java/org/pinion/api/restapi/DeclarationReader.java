@@ -76,7 +76,7 @@ public final class DeclarationReader {
                     .map(declaration -> ((Declaration<?>) declaration).unbound())
                     .toList();
         } catch (ReflectiveOperationException | LinkageError e) {
-            throw new IllegalStateException("cannot call " + className + ".declarations()", e);
+            throw new IllegalStateException("cannot call " + className + ".declarations(): " + e, e);
         }
     }
 }
