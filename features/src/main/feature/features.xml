@@ -329,7 +329,7 @@
     <bundle start-level="85">mvn:org.pinion/org.pinion.maintenance.scrub/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-trash" description="Retains unpinned content so that an unpin can be undone" version="${project.version}">
-    <details>Also uses, if installed: pinion-api-content, pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-access-requests, pinion-access-users, pinion-api-content, pinion-maintenance-sizes</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.trash/${project.version}</bundle>
@@ -391,7 +391,7 @@
     <bundle start-level="70">mvn:org.pinion/org.pinion.names.resolver/${project.version}</bundle>
   </feature>
   <feature name="pinion-names-publisher" description="The names that the cluster publishes and follows" version="${project.version}">
-    <details>Also uses, if installed: pinion-api-gateway, pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-access-users, pinion-api-gateway, pinion-maintenance-sizes</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
     <feature>pinion-names-resolver</feature>
@@ -427,7 +427,7 @@
     <bundle start-level="80">mvn:org.pinion/org.pinion.lists/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-restapi" description="The cluster REST API" version="${project.version}">
-    <details>Also uses, if installed: pinion-access-requests, pinion-api-content, pinion-consensus-raft, pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-access-requests, pinion-access-users, pinion-api-content, pinion-consensus-raft, pinion-maintenance-sizes</details>
     <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-json</feature>

@@ -28,6 +28,7 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.toolkit.internal.SelfService;
 
 /** The parts of sharded content live exactly as long as their root. */
 class ShardOwnersTest extends OwnersFixture {
@@ -87,5 +88,21 @@ class ShardOwnersTest extends OwnersFixture {
         assertThat(a.operator().importPins(backup, false).added()).isEqualTo(3);
         drain(c);
         assertOwners(SHARD, "root " + X);
+    }
+
+    @Test
+    void aUsersRestoreBringsTheShardsBack() {
+        b.process().services.put(SelfService.class, new SelfService(false, true, 0));
+        b.as(ALICE).pin(pin(X));
+        b.as(ALICE).unpin(X);
+        assertThat(b.as(ALICE).column("message", "TrashRestore", "pin=" + X)).containsExactly("restored " + X);
+        cluster.run(Duration.ofMinutes(2));
+        b.as(ALICE).unpin(X);
+        assertGone(SHARD);
+
+        b.as(ALICE).lines("TrashRestore", "pin=" + X);
+
+        assertOwners(SHARD, "root " + X);
+        assertThat(b.as(ALICE).list()).map(Pin::type).containsExactly(PinType.META);
     }
 }

@@ -126,6 +126,17 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
         return new Request(user, version, created, kind, Pin.of(cid(), options), size, refusal);
     }
 
+    Request withoutExpiry() {
+        return withOptions(pin.options().toBuilder().expireAt(null).build());
+    }
+
+    /** Whether it takes the place of an ended request for the same CID, which then needs no restore. */
+    boolean succeeds(Request ended) {
+        return holdsPin()
+                && user.equals(ended.user)
+                && (created == ended.created || (kind == Kind.PIN && ended.kind == Kind.PIN));
+    }
+
     Request refused(String reason) {
         return new Request(user, version, created, kind, pin, UNKNOWN, reason);
     }

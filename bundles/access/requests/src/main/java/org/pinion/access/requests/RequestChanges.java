@@ -192,6 +192,12 @@ final class RequestChanges {
         });
     }
 
+    /** Writes the successor of an ended request if it fits into the quota. The caller holds the lock of its CID. */
+    void restore(Request request, Wish wish) {
+        Quota quota = quotas.of(request.user());
+        write(admit(request.withSize(wish.bytes()), quota, List.of()), quota, wish, List.of(), List.of());
+    }
+
     /** Keeps the blocks of a replaced request until its successor, which may share them, is complete. */
     private void retire(Request replaced, Cid successor) {
         long size = pins.size(replaced.cid());

@@ -116,13 +116,8 @@ final class RequestOwners implements OwnerSource {
                         Request request = one.request();
                         if (request.isVisible()
                                 && (now == null || !request.pin().isExpired(now))
-                                && live.stream().noneMatch(other -> succeeds(other, request))) {
-                            live.add(revive(
-                                    now == null
-                                            ? request.withOptions(request.pin().options().toBuilder()
-                                                    .expireAt(null)
-                                                    .build())
-                                            : request));
+                                && live.stream().noneMatch(other -> other.succeeds(request))) {
+                            live.add(revive(now == null ? request.withoutExpiry() : request));
                         }
                     }
                     return ids.stream().allMatch(id -> ended.containsKey(version(id)) || !hasEnded(cid, id));
@@ -141,20 +136,8 @@ final class RequestOwners implements OwnerSource {
                 .toList();
     }
 
-    private static boolean succeeds(Request live, Request ended) {
-        return live.holdsPin()
-                && live.user().equals(ended.user())
-                && (live.created() == ended.created()
-                        || (live.kind() == Request.Kind.PIN && ended.kind() == Request.Kind.PIN));
-    }
-
-    /** Every peer derives the same version, so that concurrent restores make one request. */
     private Request revive(Request ended) {
-        long version = ended.version() + 1;
-        while (records.hasEnded(ended.cid(), version)) {
-            version++;
-        }
-        Request revived = ended.withVersion(version);
+        Request revived = records.successor(ended);
         records.put(revived);
         return revived;
     }

@@ -37,6 +37,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.PinCodec;
+import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TableRows;
@@ -69,6 +70,7 @@ final class RequestRecords {
 
     private final TableRows<Request> requests;
     private final TableRows<End> ends;
+    private final Dormant<UnpinRecords> unpins;
     private final Part<PinCodec> codec;
     private final InstantSource clock;
 
@@ -101,6 +103,11 @@ final class RequestRecords {
                 .skipUnreadable()
                 .open(parts);
         ends = ENDS.open(parts);
+        unpins = new Dormant<>(() -> new UnpinRecords(parts));
+    }
+
+    UnpinRecords unpins() {
+        return unpins.get();
     }
 
     private Request decode(byte[] value) {
@@ -203,6 +210,26 @@ final class RequestRecords {
         return found;
     }
 
+    /** An ended request, if it can be restored. */
+    Optional<Request> ended(Cid cid, long version) {
+        return endedAt(endKey(cid, version));
+    }
+
+    private Optional<Request> endedAt(String endKey) {
+        return ends.get(endKey)
+                .map(end -> Request.decode(end.request(), 0, codec.get()))
+                .filter(Request::holdsPin);
+    }
+
+    /** The version that restores an ended request. Every peer derives the same one, so that concurrent restores make one request. */
+    Request successor(Request ended) {
+        long version = ended.version() + 1;
+        while (hasEnded(ended.cid(), version)) {
+            version++;
+        }
+        return ended.withVersion(version);
+    }
+
     /** The ends in one of the {@link #END_PARTS}. */
     Cursor<End> ends(int part) {
         return ends.scan(HEX.toHexDigits((byte) part) + "/");
@@ -253,6 +280,9 @@ final class RequestRecords {
     }
 
     void forget(List<String> endKeys) {
+        await(endKeys.stream()
+                .flatMap(key -> endedAt(key).flatMap(unpins()::forget).stream())
+                .toList());
         await(endKeys.stream().map(ends::deleteAsync).toList());
     }
 

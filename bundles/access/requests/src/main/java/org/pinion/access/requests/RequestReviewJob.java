@@ -33,6 +33,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.UserUnpins;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
@@ -50,7 +51,7 @@ final class RequestReviewJob implements Job.Step {
     private static final Duration ROUND_INTERVAL = Duration.ofHours(1);
 
     /** A pin that still lists a request whose end is older stays pinned. */
-    private static final Duration KEEP_ENDS = Duration.ofDays(30);
+    private static final Duration KEEP_ENDS = UserUnpins.MAX_AGE;
 
     private static final int ENDS_AT_ONCE = 1_000;
 

@@ -144,8 +144,8 @@ final class UserPinset implements Pinset, PinMerger {
                     if (shared != null && caller.role().includes(Role.MANAGE)) {
                         return sources.pinset().get().unpin(cid);
                     }
-                    Request ended = OwnPins.shown(
-                            changes.end(cid, () -> services.records().of(cid, caller.user())));
+                    Request ended =
+                            OwnPins.shown(new OwnUnpins(services, changes).unpin(caller.user(), cid, request -> true));
                     if (ended == null) {
                         throw OwnPins.notPinned();
                     }

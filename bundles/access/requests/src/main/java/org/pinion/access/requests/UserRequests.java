@@ -76,12 +76,8 @@ final class UserRequests implements PinRequests {
             RequestChanges.require(caller, Role.OWN, "unpin");
             Request request = find(caller, id).orElseThrow(() -> notFound(id));
             PinRequest shown = shown(request);
-            Cid cid = request.cid();
-            changes.end(
-                    cid,
-                    () -> services.records().of(cid, caller.user()).stream()
-                            .filter(one -> one.id().equals(id))
-                            .toList());
+            new OwnUnpins(services, changes)
+                    .unpin(caller.user(), request.cid(), one -> one.id().equals(id));
             return shown;
         });
     }

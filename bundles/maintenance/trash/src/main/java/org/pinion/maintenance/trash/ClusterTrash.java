@@ -40,7 +40,7 @@ import org.pinion.toolkit.query.Query;
  * The trash of all peers, for one command. The peers are asked in parallel, and one that fails is not asked again. For one thread
  * at a time; blocks.
  */
-final class ClusterTrash {
+final class ClusterTrash implements TrashView {
     static final int PAGE = 256;
 
     private final InstantSource clock;
@@ -115,8 +115,8 @@ final class ClusterTrash {
         return !retentions.isEmpty() && retentions.values().stream().allMatch(Duration::isZero);
     }
 
-    /** The latest unpins that match a filter, the latest first. */
-    Page latest(TrashFilter filter, int limit) {
+    @Override
+    public Page latest(TrashFilter filter, int limit) {
         Collection<TrashProtocol.Matches> responses = askAll(
                         TrashProtocol.FIND, filter.request(clock.millis(), true, limit, null))
                 .values();
@@ -134,8 +134,8 @@ final class ClusterTrash {
         return new Page(pins, responses.stream().anyMatch(TrashProtocol.Matches::more) || times.size() > limit, null);
     }
 
-    /** The pins behind a CID that match a filter, in the order of their CIDs. A page may be empty although more follow. */
-    Page page(TrashFilter filter, @Nullable Cid after) {
+    @Override
+    public Page page(TrashFilter filter, @Nullable Cid after) {
         Collection<TrashProtocol.Matches> responses = askAll(
                         TrashProtocol.FIND, filter.request(clock.millis(), false, PAGE, after))
                 .values();
@@ -156,7 +156,8 @@ final class ClusterTrash {
     }
 
     /** The pins of those CIDs that are in the trash of any peer. */
-    SortedMap<Cid, TrashedPin> lookup(List<Cid> cids) {
+    @Override
+    public SortedMap<Cid, TrashedPin> lookup(List<Cid> cids) {
         SortedMap<Cid, TrashedPin> found = new TreeMap<>();
         Map<PeerId, Integer> done = new LinkedHashMap<>();
         members.forEach(peer -> done.put(peer, 0));

@@ -31,9 +31,12 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -49,6 +52,7 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
+import org.pinion.toolkit.internal.SelfService;
 import org.pinion.toolkit.internal.TrashProtocol.Released;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.text.ReportTexts;
@@ -60,7 +64,7 @@ final class TrashEndpoints implements EndpointProvider {
 
     private static final Parameter PINS = Parameter.query(
             "pin",
-            ApiSchema.arrayOf(ApiSchema.REFERENCE),
+            ApiSchema.arrayOf(ApiSchema.STRING.with("format", "trashed")),
             "The CID, path or URL of a pin in the trash, or its name if no other pin there has it");
     private static final List<Parameter> FILTER = List.of(
             Parameter.query(
@@ -91,6 +95,10 @@ final class TrashEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<TrashEndpoints>> declarations() {
         ApiSchema limit = ApiSchema.INTEGER
                 .with("default", DEFAULT_LIMIT)
                 .with("minimum", 1)
@@ -102,25 +110,38 @@ final class TrashEndpoints implements EndpointProvider {
                                 "Lists the unpinned content that the peers keep, latest unpin first")
                         .tag("trash")
                         .permission(Permission.READ)
+                        .callerScoped()
                         .parameters(FILTER)
                         .parameters(Parameter.query("limit", limit, "The most pins to list"))
                         .response(Documents.json(TrashListing.class))
-                        .command(EndpointCommand.of("trash ls").shownAs("{message}"))
-                        .json(this::list),
+                        .command(EndpointCommand.of("trash ls")
+                                .example("{} --since 2h", "lists what was unpinned in the last two hours")
+                                .shownAs("{message}"))
+                        .jsonOf(TrashEndpoints::list),
                 Endpoint.post(
                                 "TrashRestore",
                                 "/trash/restore",
                                 "Undoes unpins: pins content again with its former options")
                         .tag("trash")
                         .permission(Permission.WRITE)
+                        .callerScoped()
                         .parameters(PINS)
                         .parameters(FILTER)
                         .parameters(
                                 Parameter.query("force", ApiSchema.BOOLEAN, "Restore a pin even if no copy is left"),
                                 Parameter.query("dry-run", ApiSchema.BOOLEAN, "Only show what would be restored"))
                         .response(Documents.lines(TrashRestoreResult.class))
-                        .command(EndpointCommand.of("trash restore", "pin").shownAs("{message}"))
-                        .json(this::restore),
+                        .command(EndpointCommand.of("trash restore", "pin")
+                                .describedAs("""
+The role manage restores any pin. After "config set access.selfservice.restore true", users with the role own \
+undo their own unpins, within their quota.
+""")
+                                .example("{} thesis", "pins the content named thesis again")
+                                .example(
+                                        "{} --since 30m --dry-run",
+                                        "shows which unpins of the last 30 minutes can be undone")
+                                .shownAs("{message}"))
+                        .jsonOf(TrashEndpoints::restore),
                 Endpoint.delete(
                                 "TrashEmpty",
                                 "/trash",
@@ -129,12 +150,29 @@ final class TrashEndpoints implements EndpointProvider {
                         .permission(Permission.ADMIN)
                         .parameters(PINS)
                         .response(Documents.lines(TrashEmptyResult.class))
-                        .command(EndpointCommand.of("trash empty", "pin").shownAs("{message}"))
-                        .json(this::empty));
+                        .command(EndpointCommand.of("trash empty", "pin")
+                                .example("{} thesis", "gives up that pin, so that its space can be freed")
+                                .shownAs("{message}"))
+                        .jsonOf(TrashEndpoints::empty));
     }
 
     private ClusterTrash cluster() {
         return new ClusterTrash(clock, new Queries(parts), part(PeerNames.class), part(PinCodec.class));
+    }
+
+    /** Without self-service, a caller who is limited to their own pins is refused before any peer is asked. */
+    private ClusterTrash clusterFor(boolean coversAllPins) {
+        if (!coversAllPins && !SelfService.of(parts).restore()) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    "users cannot undo their unpins in this cluster, so ask somebody with the role manage; for later unpins, "
+                            + SelfService.advice("restore true"));
+        }
+        return cluster();
+    }
+
+    private UserTrash ownTrash(Caller caller, ClusterTrash cluster) {
+        return new UserTrash(caller.user(), parts, cluster, clock.millis());
     }
 
     private <T> T part(Class<T> type) {
@@ -151,8 +189,10 @@ final class TrashEndpoints implements EndpointProvider {
 
     private TrashListing list(EndpointCall call) {
         TrashFilter filter = filter(call);
-        ClusterTrash cluster = cluster();
-        ClusterTrash.Page page = cluster.latest(filter, (int) call.integer("limit"));
+        Caller caller = call.exchange().caller();
+        ClusterTrash cluster = clusterFor(caller.seesAllPins());
+        TrashView visible = caller.seesAllPins() ? cluster : ownTrash(caller, cluster);
+        ClusterTrash.Page page = visible.latest(filter, (int) call.integer("limit"));
         return new TrashListing(
                 page.pins().stream().map(found -> document(cluster, found)).toList(),
                 page.more(),
@@ -195,14 +235,18 @@ final class TrashEndpoints implements EndpointProvider {
                     ErrorCode.BAD_REQUEST,
                     "either name the pins to restore by CID or name, or select them with --since, --until or --name");
         }
+        TrashFilter filter = filter(call);
+        Caller caller = call.exchange().caller();
+        boolean restoresAll = caller.role().includes(Role.MANAGE);
+        ClusterTrash cluster = clusterFor(restoresAll);
+        UserTrash own = restoresAll ? null : ownTrash(caller, cluster);
         TrashRestore.Request request =
-                new TrashRestore.Request(arguments, filter(call), call.flag("force"), call.flag("dry-run"));
-        ClusterTrash cluster = cluster();
+                new TrashRestore.Request(arguments, filter, call.flag("force"), call.flag("dry-run"), own);
         PinState state = part(PinState.class);
         return new TrashRestore(
                 new TrashRestore.Services(clock, state, part(PinText.class), part(PinsetImport.class), this::restored),
                 cluster,
-                selection(cluster, call),
+                selection(cluster, own, call),
                 request);
     }
 
@@ -224,7 +268,7 @@ final class TrashEndpoints implements EndpointProvider {
         ClusterTrash cluster = cluster();
         List<String> arguments = call.texts("pin");
         Map<PeerId, Released> released =
-                cluster.empty(arguments.isEmpty() ? null : withParts(selection(cluster, call), arguments));
+                cluster.empty(arguments.isEmpty() ? null : withParts(selection(cluster, null, call), arguments));
         Iterator<PeerId> peers = cluster.members().iterator();
         return new Cursor<>() {
             @Override
@@ -247,9 +291,10 @@ final class TrashEndpoints implements EndpointProvider {
         };
     }
 
-    private TrashSelection selection(ClusterTrash cluster, EndpointCall call) {
+    private TrashSelection selection(ClusterTrash cluster, @Nullable UserTrash own, EndpointCall call) {
         return new TrashSelection(
                 cluster,
+                own,
                 part(PinState.class),
                 copies,
                 path -> part(ContentResolver.class).cid(path, call.exchange().caller()));

@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -44,6 +45,9 @@ import org.pinion.toolkit.text.ReportTexts;
  * after the last line if a pin was not restored. For one thread at a time; blocks.
  */
 final class TrashRestore implements Cursor<TrashRestoreResult> {
+    /** A user's pins are written one at a time, and after these failures each would wait for its own timeout. */
+    private static final Set<ErrorCode> OUTAGES = Set.of(ErrorCode.UNAVAILABLE, ErrorCode.TIMEOUT);
+
     private final Services services;
     private final ClusterTrash cluster;
     private final TrashSelection selection;
@@ -51,6 +55,7 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
     private final Queue<TrashRestoreResult> lines = new ArrayDeque<>();
     private @Nullable Cid after;
     private boolean more = true;
+    private @Nullable ClusterException outage;
     private long restored;
     private long refused;
 
@@ -72,8 +77,14 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
      * @param filter selects pins by time and name
      * @param force whether a pin is restored although no copy is known
      * @param dryRun whether nothing is written
+     * @param own the unpins of the user whose requests are restored; null to restore pins with all their owners
      */
-    record Request(List<String> arguments, TrashFilter filter, boolean force, boolean dryRun) {}
+    record Request(
+            List<String> arguments,
+            TrashFilter filter,
+            boolean force,
+            boolean dryRun,
+            @Nullable UserTrash own) {}
 
     TrashRestore(Services services, ClusterTrash cluster, TrashSelection selection, Request request) {
         this.services = services;
@@ -98,13 +109,16 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
             more = false;
             return selection.resolve(request.arguments);
         }
-        ClusterTrash.Page page = cluster.page(request.filter, after);
+        ClusterTrash.Page page = selection.page(request.filter, after);
         more = page.more();
         after = page.last();
         return page.pins();
     }
 
     private void checkComplete() {
+        if (outage != null) {
+            throw stoppedBy(outage);
+        }
         if (refused > 0) {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND,
@@ -132,24 +146,30 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
             try {
                 List<TrashedPin> parts = parts(trashed);
                 List<PeerId> holders = checkCopies(trashed, parts);
-                // With the cluster DAG in the pin set, no concurrent unpin takes the shards for unused.
-                for (PinType type : List.of(PinType.CLUSTER_DAG, PinType.SHARD)) {
-                    write(parts.stream()
-                            .filter(part -> part.pin().type() == type)
-                            .map(part -> part.restored(cluster.members(), now))
-                            .toList());
+                List<Pin> partPins = parts.stream()
+                        .map(part -> part.restored(cluster.members(), now))
+                        .toList();
+                UserTrash own = request.own;
+                if (own == null) {
+                    writeParts(partPins);
+                    writes.add(trashed.restored(cluster.members(), now));
+                } else if (!request.dryRun) {
+                    own.restore(trashed.pin(), holders, partPins);
                 }
-                writes.add(trashed.restored(cluster.members(), now));
-                results.add(() -> accepted(trashed, holders, trashed.pin().isExpired(now)));
+                String source = trashed.pin().type() == PinType.META && parts.isEmpty() ? "" : source(holders);
+                results.add(
+                        () -> accepted(trashed, holders, source, trashed.pin().isExpired(now)));
                 accepted++;
             } catch (ClusterException | IllegalArgumentException e) {
                 refused++;
-                results.add(() -> line(
-                        trashed,
-                        false,
-                        List.of(),
-                        false,
-                        "cannot restore " + TrashText.label(trashed.pin()) + ": " + e.getMessage()));
+                String message = "cannot restore " + TrashText.label(trashed.pin()) + ": " + e.getMessage();
+                results.add(() -> line(trashed, false, List.of(), false, message));
+                if (request.own != null
+                        && OUTAGES.contains(ClusterException.of(e).code())) {
+                    outage = ClusterException.of(e);
+                    more = false;
+                    break;
+                }
             }
         }
         write(writes);
@@ -157,6 +177,13 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
         results.forEach(result -> lines.add(result.get()));
         if (accepted > 0 && !request.dryRun) {
             services.done.accept(accepted);
+        }
+    }
+
+    /** With the cluster DAG in the pin set, no concurrent unpin takes the shards for unused. */
+    private void writeParts(List<Pin> parts) {
+        for (PinType type : List.of(PinType.CLUSTER_DAG, PinType.SHARD)) {
+            write(parts.stream().filter(part -> part.type() == type).toList());
         }
     }
 
@@ -197,13 +224,16 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
                                 .toList();
     }
 
-    private TrashRestoreResult accepted(TrashedPin trashed, List<PeerId> holders, boolean expired) {
+    private String source(List<PeerId> holders) {
+        return holders.isEmpty()
+                ? "; no complete copy is known, so the peers will search for the content"
+                : " from " + holders.stream().map(cluster::name).sorted().collect(Collectors.joining(", "));
+    }
+
+    private TrashRestoreResult accepted(TrashedPin trashed, List<PeerId> holders, String source, boolean expired) {
         String message = (request.dryRun ? "would restore " : "restored ")
                 + TrashText.label(trashed.pin())
-                + (holders.isEmpty()
-                        ? "; no complete copy is known, so the peers will search for the content"
-                        : " from "
-                                + holders.stream().map(cluster::name).sorted().collect(Collectors.joining(", ")))
+                + source
                 + (expired ? "; it had expired, so it has no expiry now" : "")
                 + (wasTakenOver(trashed.pin())
                         ? "; its former owner cannot be restored, so the operator owns it now"
@@ -247,14 +277,17 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
                 expired = progress.expired();
             }
         } catch (ClusterException e) {
-            String reason = (e.getCause() instanceof ClusterException cause ? cause : e).getMessage();
-            throw new ClusterException(
-                    e.code(), "the restore stopped: " + reason + "; the rest is still in the trash", e);
+            throw stoppedBy(e);
         }
         if (expired > 0) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE, ReportTexts.pins(expired) + " expired during the restore; run it again");
         }
+    }
+
+    private static ClusterException stoppedBy(ClusterException e) {
+        String reason = (e.getCause() instanceof ClusterException cause ? cause : e).getMessage();
+        return new ClusterException(e.code(), "the restore stopped: " + reason + "; the rest is still in the trash", e);
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.DagLinks;
@@ -38,6 +39,8 @@ final class TrashSelection {
     private static final int MAX_NAMED = 5;
 
     private final ClusterTrash cluster;
+    private final TrashView visible;
+    private final Predicate<Cid> isPinned;
     private final PinState state;
     private final NodeCopies copies;
     private final Function<String, Cid> paths;
@@ -50,12 +53,24 @@ final class TrashSelection {
      */
     record ShardedParts(List<TrashedPin> found, int missing) {}
 
-    /** {@code paths} follows a path to the CID at its end. */
-    TrashSelection(ClusterTrash cluster, PinState state, NodeCopies copies, Function<String, Cid> paths) {
+    /** Selects among {@code own}, or among all unpins if that is null. {@code paths} follows a path to the CID at its end. */
+    TrashSelection(
+            ClusterTrash cluster,
+            @Nullable UserTrash own,
+            PinState state,
+            NodeCopies copies,
+            Function<String, Cid> paths) {
         this.paths = paths;
         this.cluster = cluster;
         this.state = state;
         this.copies = copies;
+        visible = own == null ? cluster : own;
+        isPinned = own == null ? state::contains : own::isPinned;
+    }
+
+    /** See {@link TrashView#page}. */
+    ClusterTrash.Page page(TrashFilter filter, @Nullable Cid after) {
+        return visible.page(filter, after);
     }
 
     /**
@@ -64,7 +79,7 @@ final class TrashSelection {
      * @throws ClusterException if an argument names no pin in the trash, or several
      */
     List<TrashedPin> resolve(List<String> arguments) {
-        Map<Cid, TrashedPin> byCid = cluster.lookup(arguments.stream()
+        Map<Cid, TrashedPin> byCid = visible.lookup(arguments.stream()
                 .map(TrashSelection::cid)
                 .filter(Objects::nonNull)
                 .toList());
@@ -98,10 +113,10 @@ final class TrashSelection {
         if (name.isEmpty()) {
             throw new ClusterException(ErrorCode.BAD_REQUEST, "an argument is empty; give a CID or a name");
         }
-        if (cid != null && state.contains(cid)) {
+        if (cid != null && isPinned.test(cid)) {
             throw new ClusterException(ErrorCode.NOT_FOUND, name + " is pinned, so it is not in the trash");
         }
-        ClusterTrash.Page page = cluster.latest(TrashFilter.named(name), MAX_NAMED);
+        ClusterTrash.Page page = visible.latest(TrashFilter.named(name), MAX_NAMED);
         // Names come first, because the versions of a followed name are named by its /ipns/ path.
         if (page.pins().isEmpty() && cid == null && path(name).isPresent()) {
             return resolve(List.of(paths.apply(name).toString())).get(0);

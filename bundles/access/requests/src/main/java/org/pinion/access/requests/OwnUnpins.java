@@ -1,0 +1,133 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.requests;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.internal.SelfService;
+import org.pinion.toolkit.internal.UserUnpins;
+
+/** Ends requests at their user's wish, and undoes that. Blocks; any thread. */
+final class OwnUnpins implements UserUnpins {
+    private final RequestServices services;
+    private final RequestRecords records;
+    private final RequestChanges changes;
+
+    OwnUnpins(RequestServices services, RequestChanges changes) {
+        this.services = services;
+        records = services.records();
+        this.changes = changes;
+    }
+
+    /** Ends those of a user's requests for a CID that pass a test, and returns them. */
+    List<Request> unpin(String user, Cid cid, Predicate<Request> selected) {
+        return changes.end(cid, () -> {
+            List<Request> ending =
+                    records.of(cid, user).stream().filter(selected).toList();
+            // The note comes first, so that no crash leaves an unpin that cannot be undone.
+            if (SelfService.of(services.parts()).restore()) {
+                note(ending.stream().filter(Request::holdsPin).toList());
+            }
+            return ending;
+        });
+    }
+
+    private void note(List<Request> ending) {
+        Request shown = OwnPins.shown(ending);
+        if (shown != null) {
+            records.unpins()
+                    .put(
+                            shown.user(),
+                            new UnpinRecords.Row(
+                                    shown.cid(),
+                                    services.executors().clock().millis(),
+                                    services.pins().size(shown),
+                                    ending.stream().map(Request::version).toList()));
+        }
+    }
+
+    @Override
+    public Cursor<Unpin> list(String user, long sinceMillis, @Nullable Cid after) {
+        return records.unpins()
+                .list(user, after)
+                .filter(row -> row.millis() >= sinceMillis)
+                .map(row -> describe(user, row))
+                .filter(Optional::isPresent)
+                .map(Optional::orElseThrow);
+    }
+
+    @Override
+    public Optional<Unpin> get(String user, Cid cid) {
+        return records.unpins().get(user, cid).flatMap(row -> describe(user, row));
+    }
+
+    private Optional<Unpin> describe(String user, UnpinRecords.Row row) {
+        return Optional.ofNullable(OwnPins.shown(missing(user, row)))
+                .map(request -> new Unpin(request.ownForm(null), row.millis(), row.bytes()));
+    }
+
+    /** The requests of an unpin that have been neither restored nor made again. */
+    private List<Request> missing(String user, UnpinRecords.Row row) {
+        List<Request> live = records.of(row.cid(), user);
+        return row.versions().stream()
+                .flatMap(version -> records.ended(row.cid(), version).stream())
+                .filter(ended -> live.stream().noneMatch(other -> other.succeeds(ended)))
+                .toList();
+    }
+
+    @Override
+    public boolean isPinned(String user, Cid cid) {
+        return records.of(cid, user).stream().anyMatch(Request::holdsPin);
+    }
+
+    @Override
+    public void restore(String user, Pin content, List<Pin> parts) {
+        Cid cid = content.cid();
+        services.pins().locked(cid, () -> {
+            records.unpins().get(user, cid).ifPresent(row -> restore(user, row, content, parts));
+            if (!isPinned(user, cid)) {
+                throw new ClusterException(ErrorCode.NOT_FOUND, "it has just left the trash");
+            }
+            return true;
+        });
+    }
+
+    private void restore(String user, UnpinRecords.Row row, Pin content, List<Pin> parts) {
+        // The allocator completes the holders, which may be fewer than the request needs.
+        Pin preferring = content.withAllocations(List.of())
+                .withOptions(content.options().toBuilder()
+                        .userAllocations(content.allocations())
+                        .build());
+        // Without a copy the request is unfinished, and the requests of one unpin can differ in their depth.
+        boolean hasSize = !content.allocations().isEmpty() && row.versions().size() == 1;
+        RequestChanges.Wish wish =
+                new RequestChanges.Wish(preferring, null, hasSize ? row.bytes() : Request.UNKNOWN, parts);
+        // Concurrent changes at two peers leave two versions of one request, of which the newer one returns.
+        for (List<Request> left = missing(user, row); !left.isEmpty(); ) {
+            Request ended = left.get(left.size() - 1);
+            boolean isExpired =
+                    ended.pin().isExpired(services.executors().clock().instant());
+            changes.restore(records.successor(isExpired ? ended.withoutExpiry() : ended), wish);
+            left = left.stream().filter(other -> !ended.succeeds(other)).toList();
+        }
+        records.unpins().delete(user, row.cid());
+    }
+}
