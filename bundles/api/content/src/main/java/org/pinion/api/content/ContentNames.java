@@ -31,6 +31,7 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.PinIndexes;
+import org.pinion.toolkit.internal.SiteNames;
 
 /** Replaces the name of a pin or a site in a reference by its CID. Any thread that may block on the disk. */
 final class ContentNames {
@@ -128,8 +129,9 @@ final class ContentNames {
 
     /** Empty unless the name is that of a site which the caller may see. */
     Optional<Cid> liveVersion(String name, Caller caller) {
-        return Optional.ofNullable(caller.seesName(name) ? sites.now() : null)
-                .flatMap(all -> all.find(name))
+        String site = SiteNames.qualify(name, caller);
+        return Optional.ofNullable(caller.seesName(site) ? sites.now() : null)
+                .flatMap(all -> all.find(site))
                 .map(live -> IpfsPath.parse(live.path()).root());
     }
 

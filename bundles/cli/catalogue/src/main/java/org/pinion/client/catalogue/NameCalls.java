@@ -42,7 +42,7 @@ final class NameCalls {
         if (!(call instanceof ClientRun run)) {
             throw call.failed("", "names can be managed only through the REST API");
         }
-        if (!name.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")) {
+        if (!name.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(@[!-.0-~]+)?")) {
             throw call.wrong(
                     "",
                     "\"" + name
@@ -50,7 +50,7 @@ final class NameCalls {
         }
         this.call = run;
         this.name = name;
-        this.path = "/names/" + name;
+        this.path = "/names/" + encode(name);
     }
 
     /** The option with which a publish or rollback limits its wait. */

@@ -29,6 +29,7 @@ import org.pinion.names.publisher.following.FollowJob;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.names.publisher.store.VersionPolicy;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -57,6 +58,10 @@ public final class FollowEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<FollowEndpoints>> declarations() {
         return List.of(
                 Endpoint.post(
                                 "FollowStart",
@@ -67,30 +72,48 @@ public final class FollowEndpoints implements EndpointProvider {
                         .parameters(NAME)
                         .parameters(NameRequests.POLICY)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("pin follow", "name").shownAs("{message}"))
-                        .json(this::follow),
+                        .command(EndpointCommand.of("follows add", "name")
+                                .alias("pin follow")
+                                .example(
+                                        "{} --keep 2 /ipns/docs.example.org",
+                                        "keeps the last two versions of that site")
+                                .shownAs("{message}"))
+                        .jsonOf(FollowEndpoints::follow),
                 Endpoint.get("FollowList", "/follows", "Lists the followed names")
                         .tag(NameRequests.TAG)
                         .permission(Permission.READ)
                         .response(Documents.lines(Follow.class))
-                        .command(EndpointCommand.of("pin following")
+                        .command(EndpointCommand.of("follows ls")
+                                .alias("pin following")
+                                .example("{}", "shows whether each one is up to date")
                                 .column("NAME", "name")
                                 .column("STATE", "state")
                                 .column("CID", "cid")
                                 .column("KEPT", "kept")
                                 .column("UPDATED", "updated")
                                 .column("NOTE", "message"))
-                        .json(call -> requests.store().all().stream()
-                                .filter(VersionHistory::isFollowed)
-                                .map(history -> NameDocuments.follow(history, clock.instant()))
-                                .toList()),
+                        .jsonOf((follows, call) -> follows.list()),
                 Endpoint.delete("FollowStop", "/follows", "Stops following a name, and releases its versions")
                         .tag(NameRequests.TAG)
                         .permission(Permission.WRITE)
-                        .parameters(NAME)
+                        .parameters(Parameter.query(
+                                        "name",
+                                        ApiSchema.STRING.with("format", "follow"),
+                                        "The followed name, such as /ipns/docs.example.org")
+                                .asRequired())
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("pin unfollow", "name").shownAs("{message}"))
-                        .json(this::unfollow));
+                        .command(EndpointCommand.of("follows rm", "name")
+                                .alias("pin unfollow")
+                                .example("{} /ipns/docs.example.org", "stops keeping that site")
+                                .shownAs("{message}"))
+                        .jsonOf(FollowEndpoints::unfollow));
+    }
+
+    private List<Follow> list() {
+        return requests.store().all().stream()
+                .filter(VersionHistory::isFollowed)
+                .map(history -> NameDocuments.follow(history, clock.instant()))
+                .toList();
     }
 
     private CommandResult follow(EndpointCall call) {

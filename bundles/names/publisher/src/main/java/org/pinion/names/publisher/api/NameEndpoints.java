@@ -46,6 +46,7 @@ import org.pinion.names.publisher.store.VersionPolicy;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -101,30 +102,42 @@ public final class NameEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
-        List<Endpoint> all = new ArrayList<>(reading());
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<NameEndpoints>> declarations() {
+        List<Declaration<NameEndpoints>> all = new ArrayList<>(reading());
         all.addAll(changing());
         return all;
     }
 
-    private List<Endpoint> reading() {
+    private static List<Declaration<NameEndpoints>> reading() {
         return List.of(
                 scoped(
                                 Endpoint.get("NameList", "/names", "Lists the names that the cluster publishes"),
                                 Permission.READ)
                         .response(Documents.lines(Name.class))
-                        .command(EndpointCommand.of("name ls")
+                        .command(EndpointCommand.of("names ls")
+                                .alias("name ls")
+                                .describedAs("""
+A name such as blog@alice belongs to that user, who can leave out the ending. After \
+"config set access.selfservice.names 5", each user with the role own can publish five of them.
+""")
+                                .example("{}", "lists the names with their addresses")
                                 .column("NAME", "name")
                                 .column("STATE", "state")
                                 .column("PATH", "path")
                                 .column("CID", "cid")
                                 .column("UPDATED", "updated")
                                 .column("VERSION", "version"))
-                        .json(this::list),
+                        .jsonOf(NameEndpoints::list),
                 scoped(Endpoint.get("NameGet", "/names/{name}", "Shows a name"), Permission.READ)
                         .parameters(NameRequests.NAME)
                         .response(Documents.json(Name.class))
-                        .command(EndpointCommand.of("name show", "name"))
-                        .json(this::show),
+                        .command(EndpointCommand.of("names show", "name")
+                                .alias("name show")
+                                .example("{} blog", "shows its address, live version and options"))
+                        .jsonOf(NameEndpoints::show),
                 scoped(
                                 Endpoint.get(
                                         "NameHistory",
@@ -133,17 +146,19 @@ public final class NameEndpoints implements EndpointProvider {
                                 Permission.READ)
                         .parameters(NameRequests.NAME)
                         .response(Documents.lines(org.pinion.json.model.names.NameVersion.class))
-                        .command(EndpointCommand.of("name history", "name")
+                        .command(EndpointCommand.of("names history", "name")
+                                .alias("name history")
+                                .example("{} blog", "shows who published which version")
                                 .column("TIME", "time")
                                 .column("STATE", "state")
                                 .column("CID", "cid")
                                 .column("VERSION", "version")
                                 .column("BY", "author")
                                 .column("NOTE", "message"))
-                        .json(this::history));
+                        .jsonOf(NameEndpoints::history));
     }
 
-    private List<Endpoint> changing() {
+    private static List<Declaration<NameEndpoints>> changing() {
         return List.of(
                 scoped(
                                 Endpoint.post(
@@ -167,7 +182,7 @@ public final class NameEndpoints implements EndpointProvider {
                                         "A peer that has the blocks already"),
                                 WAIT)
                         .response(Documents.lines(PublishProgress.class))
-                        .json(this::publish),
+                        .jsonOf(NameEndpoints::publish),
                 scoped(
                                 Endpoint.post(
                                         "NameRollback",
@@ -182,7 +197,7 @@ public final class NameEndpoints implements EndpointProvider {
                                         "The version, such as v2, or its content; by default the previous one"),
                                 WAIT)
                         .response(Documents.lines(PublishProgress.class))
-                        .json(this::rollBack),
+                        .jsonOf(NameEndpoints::rollBack),
                 scoped(
                                 Endpoint.delete(
                                         "NameRemove",
@@ -191,8 +206,11 @@ public final class NameEndpoints implements EndpointProvider {
                                 Permission.WRITE)
                         .parameters(NameRequests.NAME)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("name rm", "name").shownAs("{message}"))
-                        .json(this::remove));
+                        .command(EndpointCommand.of("names rm", "name")
+                                .alias("name rm")
+                                .example("{} blog", "takes the site offline")
+                                .shownAs("{message}"))
+                        .jsonOf(NameEndpoints::remove));
     }
 
     private static Endpoint.Builder scoped(Endpoint.Builder endpoint, Permission permission) {
@@ -322,7 +340,10 @@ public final class NameEndpoints implements EndpointProvider {
         }
         Publication publication;
         try {
-            publication = new Publication(publisher, pins, replication, quota, content, executors, request);
+            publication = requests.withinLimits(
+                    call,
+                    request.name(),
+                    () -> new Publication(publisher, pins, replication, quota, content, executors, request));
         } catch (RuntimeException e) {
             slots.release();
             throw e;
@@ -334,7 +355,7 @@ public final class NameEndpoints implements EndpointProvider {
             @Override
             public @Nullable PublishProgress next() {
                 Publication.Progress progress = publication.next();
-                return progress == null ? null : line(request, progress);
+                return progress == null ? null : line(call, request, progress);
             }
 
             @Override
@@ -348,11 +369,12 @@ public final class NameEndpoints implements EndpointProvider {
         };
     }
 
-    private PublishProgress line(Publication.Request request, Publication.Progress progress) {
+    private PublishProgress line(EndpointCall call, Publication.Request request, Publication.Progress progress) {
         String name = request.name();
         NameVersion version = progress.switched().orElse(null);
         ReplicationCheck.Copies copies = progress.copies();
-        String hint = version == null ? "" : (progress.warning() + " " + publisher.keyAdvice(name)).strip();
+        String advice = version == null || NameRequests.isSelfService(call, name) ? "" : publisher.keyAdvice(name);
+        String hint = version == null ? "" : (progress.warning() + " " + advice).strip();
         String label = progress.switched()
                 .map(NameVersion::details)
                 .map(VersionDetails::label)

@@ -31,6 +31,7 @@ import org.pinion.names.publisher.publishing.NamePublisher;
 import org.pinion.names.publisher.store.NameKey;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -64,6 +65,10 @@ public final class NameKeyEndpoints implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<NameKeyEndpoints>> declarations() {
         return List.of(
                 Endpoint.post("NameKeyImport", "/names/{name}/key", "Makes a private key the primary key of a name")
                         .tag(NameRequests.TAG)
@@ -76,7 +81,7 @@ public final class NameKeyEndpoints implements EndpointProvider {
                                         "The last sequence that the key signed, in case the network does not have its record"))
                         .request(Payload.json(Documents.schema(NameKeyFile.class)))
                         .response(Documents.json(ImportedNameKey.class))
-                        .json(this::importKey),
+                        .jsonOf(NameKeyEndpoints::importKey),
                 Endpoint.post("NameKeyExport", "/names/{name}/key/export", "Returns the private key of a name")
                         .tag(NameRequests.TAG)
                         .sensitive()
@@ -87,7 +92,7 @@ public final class NameKeyEndpoints implements EndpointProvider {
                                         ApiSchema.STRING.with("default", KeyFormat.LIBP2P_PROTOBUF.text()),
                                         "One of Kubo's key formats"))
                         .response(Documents.json(ExportedNameKey.class))
-                        .json(this::exportKey),
+                        .jsonOf(NameKeyEndpoints::exportKey),
                 Endpoint.delete(
                                 "NameKeyDelete",
                                 "/names/{name}/key",
@@ -95,8 +100,11 @@ public final class NameKeyEndpoints implements EndpointProvider {
                         .tag(NameRequests.TAG)
                         .parameters(NameRequests.NAME)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("name rm-key", "name").shownAs("{message}"))
-                        .json(this::deleteKeys));
+                        .command(EndpointCommand.of("names rm-key", "name")
+                                .alias("name rm-key")
+                                .example("{} blog", "gives up the address of blog")
+                                .shownAs("{message}"))
+                        .jsonOf(NameKeyEndpoints::deleteKeys));
     }
 
     private ImportedNameKey importKey(EndpointCall call) throws IOException {

@@ -15,8 +15,9 @@ package org.pinion.names.publisher.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
+import org.pinion.common.KeyedLock;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.names.publisher.settings.NameSettings;
 import org.pinion.names.publisher.store.NameOptions;
@@ -38,11 +39,13 @@ import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.SelfService;
+import org.pinion.toolkit.internal.SiteNames;
 
 /** Reads and checks what the endpoints have in common: the name, the caller's access to it, and the policy. Any thread. */
 public final class NameRequests {
     static final String TAG = "Names";
-    static final Parameter NAME = Parameter.path("name", "The name, such as blog");
+    static final Parameter NAME = Parameter.path("name", ApiSchema.SITE, "The name, such as blog");
     static final List<Parameter> POLICY = List.of(
             Parameter.query(
                     "keep",
@@ -63,12 +66,11 @@ public final class NameRequests {
                     ApiSchema.arrayOf(ApiSchema.STRING),
                     "A hidden name that is published, such as .env; none clears the list"));
 
-    /** A name is a DNS label, so that it can be part of a host name. */
-    private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-
     private static final Duration MAX_TTL = Duration.ofHours(24);
 
     private final PeerId self;
+    private final Parts parts;
+    private final KeyedLock<String> owners = new KeyedLock<>();
     private final Supplier<NameStore> store;
     private final Supplier<NameSettings> settings;
     private final Part<PeerNames> members;
@@ -77,6 +79,7 @@ public final class NameRequests {
     /** {@code store} fails while the records cannot be read. */
     public NameRequests(PeerId self, Supplier<NameStore> store, Supplier<NameSettings> settings, Parts parts) {
         this.self = self;
+        this.parts = parts;
         this.store = store;
         this.settings = settings;
         members = parts.of(PeerNames.class);
@@ -93,18 +96,40 @@ public final class NameRequests {
 
     /** The name in the path, which the caller may read. */
     VersionHistory readable(EndpointCall call) {
-        return named(call, call.exchange().caller().seesName(call.text("name")));
+        return named(call, call.exchange().caller()::seesName);
     }
 
     /** The name in the path, which the caller may change. */
     VersionHistory writable(EndpointCall call) {
-        Caller caller = call.exchange().caller();
-        VersionHistory history = named(
-                call,
-                !isLimited(caller)
-                        || call.text("name").equals(caller.attributes().get(Caller.PUBLISH_NAME)));
+        VersionHistory history =
+                named(call, name -> SiteNames.mayChange(name, call.exchange().caller()));
+        call.exchange().auditTarget(history.name());
         checkNoFollower();
         return history;
+    }
+
+    /** Refuses a new version of a user's name that exceeds the {@link UserNameLimits}. */
+    void checkLimits(EndpointCall call, String name) {
+        if (isSelfService(call, name)) {
+            UserNameLimits.check(name, store().all(), SelfService.of(parts).names());
+        }
+    }
+
+    /** Begins a publish after {@link #checkLimits}, so that a user's concurrent publishes on this peer see each other. */
+    <T> T withinLimits(EndpointCall call, String name, Supplier<T> begin) {
+        if (!isSelfService(call, name)) {
+            return begin.get();
+        }
+        return owners.call(SiteNames.owner(name), () -> {
+            checkLimits(call, name);
+            return begin.get();
+        });
+    }
+
+    /** Whether the name is a user's, and the caller's role is below {@code manage}. */
+    static boolean isSelfService(EndpointCall call, String name) {
+        return !call.exchange().caller().role().includes(Role.MANAGE)
+                && !SiteNames.owner(name).isEmpty();
     }
 
     void checkNoFollower() {
@@ -114,23 +139,30 @@ public final class NameRequests {
         }
     }
 
-    private VersionHistory named(EndpointCall call, boolean isPermitted) {
-        String name = call.text("name");
-        if (!LABEL.matcher(name).matches()) {
-            throw new IllegalArgumentException("\"" + name
+    private VersionHistory named(EndpointCall call, Predicate<String> isPermitted) {
+        Caller caller = call.exchange().caller();
+        String given = call.text("name");
+        String name = SiteNames.qualify(given, caller);
+        if (!SiteNames.isValid(name)) {
+            throw new IllegalArgumentException("\"" + given
                     + "\" is not a valid name; use up to 63 lower-case letters, digits and inner dashes, such as blog");
         }
-        if (!isPermitted) {
-            throw new ClusterException(
-                    ErrorCode.FORBIDDEN,
-                    "no access to the name " + name + "; use the role manage, or a token created with --publish "
-                            + name);
+        boolean usersPublish = SelfService.of(parts).names() > 0;
+        // Where users have no names, the caller means one of the cluster's.
+        if (isPermitted.test(name)
+                && (usersPublish || name.equals(given) || !store().get(name).isEmpty())) {
+            return store().get(name);
         }
-        return store().get(name);
-    }
-
-    private static boolean isLimited(Caller caller) {
-        return !caller.role().includes(Role.MANAGE);
+        String own = "";
+        if (!caller.attributes().containsKey(Caller.PUBLISH_NAME) || !name.equals(given)) {
+            own = usersPublish
+                    ? ". The role own publishes the names that end in @" + caller.user()
+                    : ". Users have no names of their own until " + SelfService.advice("names 5");
+        }
+        throw new ClusterException(
+                ErrorCode.FORBIDDEN,
+                "no access to the name " + given + "; use the role manage, or a token created with --publish " + given
+                        + own);
     }
 
     /** The user against whose quota the caller's new versions count; empty for an operator. */

@@ -35,6 +35,7 @@ import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.PartSource;
 import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -75,6 +76,10 @@ public final class NameUploadEndpoint implements EndpointProvider {
 
     @Override
     public List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<NameUploadEndpoint>> declarations() {
         return List.of(Endpoint.post(
                         "NameUpload",
                         "/names/{name}/content",
@@ -87,11 +92,12 @@ public final class NameUploadEndpoint implements EndpointProvider {
                 .parameters(Parameter.query("car", ApiSchema.BOOLEAN, "Import the file as a CAR archive"))
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Documents.lines(NameUpload.class))
-                .json(this::upload));
+                .jsonOf(NameUploadEndpoint::upload));
     }
 
     private List<NameUpload> upload(EndpointCall call) throws IOException {
         VersionHistory history = requests.writable(call);
+        requests.checkLimits(call, history.name());
         boolean isUpdate = history.live().isPresent();
         VersionPolicy policy = requests.policy(call, history, "");
         Adder limited = quota.budget(history, NameRequests.owner(call), policy)

@@ -42,7 +42,9 @@ public final class NameStore {
                     "names", RowCodec.<NameRow>of(row -> DagCbor.encode(row.row()), NameStore::decode))
             .skipUnreadable();
 
-    private static final int MAX_NAMES = 1000;
+    /** The most names and follows, including removed ones that still have records. */
+    public static final int MAX_NAMES = 1000;
+
     private static final String VERSION = "version";
     private static final String ATTEMPT = "attempt";
     private static final String KEY = "key";
