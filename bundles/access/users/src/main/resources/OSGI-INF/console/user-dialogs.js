@@ -14,10 +14,10 @@
 
 /* The dialogs that add a user, create a token and set a quota. */
 
-import {post} from '../api.js';
+import {post, signInIfRequired} from '../api.js';
 import {h, say, show} from '../dom.js';
 import {field, formDialog, showSecret} from '../form-dialog.js';
-import {me} from '../identity.js';
+import {hasRole, may, me} from '../identity.js';
 import {sentence} from '../text.js';
 
 const ROLES = [
@@ -25,7 +25,7 @@ const ROLES = [
   ['manage', 'manage: changes and removes all pins'], ['admin', 'admin: also changes the cluster and its users'],
 ];
 const CONFIRMATION_REQUIRED = 428;
-const LIFETIMES = [['', 'Never'], ['24h', 'In a day'], ['720h', 'In 30 days'], ['2160h', 'In 90 days'], ['8760h', 'In a year']];
+const LIFETIMES = [ ['24h', 'In a day'], ['720h', 'In 30 days'], ['2160h', 'In 90 days'], ['8760h', 'In a year']];
 
 /**
  * @param {string} label
@@ -52,14 +52,17 @@ export function addUser() {
  */
 export function createToken(user) {
   const isOpenApi = !me.credential;
+  const isDerived = !hasRole('admin');
   const question = h('div', {class: 'options', hidden: true});
   return formDialog(`New token for ${user}`, 'Create the token', [
     isOpenApi && h('p', {class: 'note'}, 'The first token switches authentication on for all peers, and you will have to sign in. ',
         'Give it the role admin, or only the local shell of a peer can administer the cluster afterwards.'),
-    field('Name', 'name', {required: true, placeholder: 'laptop'}),
-    choice('Role', 'role', ROLES, isOpenApi ? 'admin' : 'own'),
-    choice('Expires', 'expire-in', LIFETIMES, ''),
-    h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'all-pins', value: 'true'}), 'May read the pins of all users'),
+    isDerived && h('p', {class: 'quiet'}, `It ends when your ${me.credential} expires or is revoked.`),
+    field('Name', 'name', {required: true, placeholder: isDerived ? 'ci' : 'laptop'}),
+    choice('Role', 'role', ROLES.filter(([role]) => hasRole(role)), isOpenApi ? 'admin' : isDerived ? 'add' : 'own'),
+    choice('Expires', 'expire-in', [['', isDerived ? `With your ${me.credential}` : 'Never'], ...LIFETIMES], ''),
+    may('publish') && field('The one name that it may publish (optional)', 'publish', {placeholder: 'blog'}),
+    me.sees_all_pins && h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'all-pins', value: 'true'}), 'May read the pins of all users'),
     question,
   ], async (values, box) => {
     box.classList.toggle('first-token', isOpenApi);
@@ -75,6 +78,9 @@ export function createToken(user) {
       return {};
     });
     if (token) {
+      if (isOpenApi) {
+        signInIfRequired();
+      }
       showSecret(box, 'Token', 'new-token', token, 'Copy the token now. It is not shown again, because the cluster keeps only its hash.');
     }
   });

@@ -17,14 +17,14 @@
 import {get} from '../api.js';
 import {every} from '../cluster.js';
 import {button, h, show} from '../dom.js';
-import {hasRole, me} from '../identity.js';
+import {hasRole, may, me} from '../identity.js';
 import {list} from '../lists.js';
 import {actionButtons, actions, badge, meter, note, panel, table} from '../panel.js';
 import {redraw} from '../redraw.js';
 import {ago, bytes, count, moment} from '../text.js';
 import {addUser, createToken, setQuota} from './user-dialogs.js';
 
-/** @typedef {{id: string, name: string, user: string, role: string, all_pins: boolean, publish?: string, state: string, expires?: string, last_used?: string}} Token */
+/** @typedef {{id: string, name: string, user: string, role: string, all_pins: boolean, publish?: string, state: string, expires?: string, last_used?: string, parent?: string}} Token */
 /** @typedef {{user: string, bytes: number, max_bytes: number, pins: number, max_pins: number, unfinished: number, max_unfinished: number}} Quota */
 
 const REFRESH_SECONDS = 30;
@@ -56,15 +56,18 @@ function usageColumns(quotaOf) {
  */
 function tokenTable(tokens, action) {
   const isInUse = (token) => token.id === me.attributes?.['token-id'];
+  const parentName = (token) => tokens.find(({id}) => id === token.parent)?.name ?? 'the token that created it';
+  const derivedFrom = (token) => tokens.filter(({parent}) => parent === token.id).map(({name}) => name).join(', ');
   return table(tokens, {
-    Name: (token) => [h('b', {class: 'break'}, token.name), isInUse(token) && ' (in use here)'],
+    Name: (token) => [h('b', {class: 'break'}, token.name), isInUse(token) && ' (in use here)', token.parent && h('span', {class: 'quiet'}, ` ends with ${parentName(token)}`)],
     ...(hasRole('admin') && {User: (token) => h('span', {class: 'break'}, token.user)}),
     Role: (token) => [token.role, token.all_pins && ', reads all pins', token.publish && `, publishes ${token.publish}`],
     Expires: (token) => token.state === 'expired' ? badge('expired', {expired: 'warn'}) : token.expires ? moment(token.expires) : 'Never',
     'Last used': (token) => token.last_used ? ago(token.last_used) : 'Never',
     Actions: (token) => (hasRole('own') || isInUse(token)) && action('Revoke', {
       method: 'DELETE', path: `tokens/${token.id}`, query: {user: token.user}, subject: `the token ${token.name}`,
-      warning: `${isInUse(token) ? 'You are signed in with this token. ' : ''}Programs that use it lose their access at once. This cannot be undone.`,
+      warning: `${isInUse(token) ? 'You are signed in with this token. ' : ''}Programs that use it lose their access at once. ` +
+          `${derivedFrom(token) && `The tokens that it has created end too: ${derivedFrom(token)}. `}This cannot be undone.`,
     }),
   }, 'There are no tokens.');
 }
@@ -98,13 +101,13 @@ export function users({root, signal}) {
     const names = [...new Set([...added, ...quotas.keys()])].filter((name) => name !== DEFAULT_QUOTA && matches(name));
     const unused = quotas.has(DEFAULT_QUOTA) ? {...quotas.get(DEFAULT_QUOTA), bytes: 0, pins: 0, unfinished: 0} : undefined;
     redraw(userRows, table(names.slice(0, MAX_ROWS), {
-      Name: (name) => [h('b', {class: 'break'}, name), !added.has(name) && !name.includes(':') && [' ', badge('removed', {})]],
+      Name: (name) => [h('a', {class: 'break', href: `#/pins?owner=${encodeURIComponent(`request:${name}`)}`}, name), !added.has(name) && !name.includes(':') && [' ', badge('removed', {})]],
       ...usageColumns((name) => quotas.get(name) ?? unused),
       Actions: (name) => actions(
           added.has(name) && opens('New token', () => createToken(name), {'aria-label': `New token for ${name}`}),
           opens('Quota', () => setQuota(name), {'aria-label': `Quota of ${name}`}),
           added.has(name) && action('Remove', {
-            method: 'DELETE', path: `users/${encodeURIComponent(name)}`, subject: name, warning: 'All tokens of this user are revoked. Their content stays pinned.',
+            method: 'DELETE', path: `users/${encodeURIComponent(name)}`, subject: name, warning: 'All tokens of this user are revoked. Their content stays pinned, and their names stay published.',
           })),
     }, filter.value ? 'No user matches.' : 'There are no users yet. Add one, and then give them a token.'), more(names));
     const shown = tokens.filter((token) => matches(token.user));
@@ -126,10 +129,11 @@ export function users({root, signal}) {
 export function account({root, signal}) {
   show(root,
       h('div', {class: 'title'}, h('div', null, h('h1', null, 'Account'),
-          h('p', {class: 'quiet break'}, 'You are signed in as ', h('b', null, me.user), ` with the role ${me.role}.`))),
+          h('p', {class: 'quiet break'}, 'You are signed in as ', h('b', null, me.user), ` with the role ${me.role}.`)),
+          may('tokens') && actions(button('New token', {icon: 'add', onclick: () => createToken(me.user)}))),
       panel('Usage', signal, async () => [table([await get(`quotas/${encodeURIComponent(me.user)}`, null, signal)], usageColumns((quota) => quota), '')]),
       panel('Tokens', signal, async (action) => [
         tokenTable(await list('tokens', null, signal), action),
-        note('administrators create tokens. Those that permit more than your current sign-in are not listed'),
+        note(`${may('tokens') ? '' : 'Ask an administrator for a new token. '}Tokens that permit more than your current sign-in are not listed`),
       ]));
 }

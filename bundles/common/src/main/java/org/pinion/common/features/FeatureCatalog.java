@@ -77,8 +77,11 @@ public final class FeatureCatalog {
         return TABLE.containsKey(PROFILE + bare(name));
     }
 
-    /** The feature of one of Pinion's bundles, or of the PID that has the bundle's name. */
+    /** The feature of one of Pinion's bundles, or of the PID of one of its sections. */
     public static Optional<String> ofBundle(String symbolicName) {
+        if (symbolicName.equals("org.pinion.access.selfservice")) {
+            return ofBundle("org.pinion.access.users");
+        }
         String feature = symbolicName.startsWith("org.pinion.")
                 ? symbolicName.substring("org.".length()).replace('.', '-')
                 : "";

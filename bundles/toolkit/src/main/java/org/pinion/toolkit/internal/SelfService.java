@@ -13,11 +13,11 @@
  */
 package org.pinion.toolkit.internal;
 
-import org.pinion.spi.part.Parts;
-import org.pinion.toolkit.internal.SiteNames;
 import java.util.Objects;
-import org.pinion.spi.access.Role;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.part.Parts;
+
 /**
  * What the administrator lets users do for themselves. It is a service while the section {@code access.selfservice} is set.
  *
@@ -47,7 +47,8 @@ public record SelfService(boolean tokens, boolean restore, int names) {
     /** Whether a caller can create a token. */
     public boolean letsCreateTokens(Caller caller) {
         return caller.role() == Role.ADMIN
-                || (tokens && caller.role().includes(Role.OWN)
+                || (tokens
+                        && caller.role().includes(Role.OWN)
                         && caller.attributes().containsKey(TOKEN_ID)
                         && !caller.attributes().containsKey(PARENT_TOKEN_ID));
     }
@@ -65,6 +66,7 @@ public record SelfService(boolean tokens, boolean restore, int names) {
         String only = caller.attributes().get(Caller.PUBLISH_NAME);
         return only == null
                 ? names > 0 && caller.role().includes(Role.OWN)
-                : caller.role().includes(Role.ADD) && (names > 0 || SiteNames.owner(only).isEmpty());
+                : caller.role().includes(Role.ADD)
+                        && (names > 0 || SiteNames.owner(only).isEmpty());
     }
 }

@@ -14,9 +14,10 @@
 package org.pinion.toolkit.internal;
 
 import java.util.regex.Pattern;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.access.Users;
-import org.pinion.spi.access.Caller;
+
 /**
  * The form of published names, and who may change them. The cluster's names are DNS labels, such as {@code blog}, and a user's names
  * end in the user, as in {@code blog@alice}. No record assigns a name, so neither a partition nor a restore can pass it to another

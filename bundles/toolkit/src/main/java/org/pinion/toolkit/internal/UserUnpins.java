@@ -14,19 +14,20 @@
 package org.pinion.toolkit.internal;
 
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.multiformats.Cid;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
+
 /**
  * The unpins that users have made themselves, while {@link SelfService#restore} was on. They do not depend on whether others still
  * have the content. An unpin is hidden once its user has made the request again. Any thread; blocks.
  */
 public interface UserUnpins {
-/** How long the records of ended requests, and so the unpins, are kept. */
-Duration MAX_AGE = Duration.ofDays(30);
+    /** How long the records of ended requests, and so the unpins, are kept. */
+    Duration MAX_AGE = Duration.ofDays(30);
 
     /**
      * A user's latest unpin of a CID.

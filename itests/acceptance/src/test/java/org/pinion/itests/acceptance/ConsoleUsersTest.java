@@ -16,25 +16,25 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.openqa.selenium.WindowType;
-import java.util.jar.Manifest;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.WindowType;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.NodePackages;
@@ -180,7 +180,8 @@ class ConsoleUsersTest {
                 export default ({root}) => root.append(h('h1', null, 'From a bundle'));""");
         browser.awaitText("main h1", "From a bundle");
         assertThat(shown("nav a")).contains("Hello", "Pins").doesNotContain("Taken");
-        browser.await("the descriptor is reported",
+        browser.await(
+                "the descriptor is reported",
                 () -> browser.complaints().toString().contains("bundle malformed is ignored") ? "" : "not yet");
         browser.show("maintenance/storage");
         browser.awaitText(".failure", "view.js exports no function");
@@ -205,7 +206,8 @@ class ConsoleUsersTest {
             out.putNextEntry(new JarEntry("OSGI-INF/console/view.js"));
             out.write(module.getBytes(StandardCharsets.UTF_8));
         }
-        return Files.move(jar, Files.createDirectories(peer.folder().resolve("deploy")).resolve(name + ".jar"));
+        return Files.move(
+                jar, Files.createDirectories(peer.folder().resolve("deploy")).resolve(name + ".jar"));
     }
 
     @Test
@@ -271,6 +273,28 @@ class ConsoleUsersTest {
 
         admin.require(peer, "DELETE", "/users/alice");
         browser.awaitText("dialog h1", "Your session has ended");
+    }
+
+    @Test
+    void aUserCreatesAWeakerTokenWhenThePolicyAllowsIt() throws Exception {
+        admin.require(peer, "POST", "/users/dora");
+        TokenClient dora = admin.create(peer, "dora", "own", "desktop");
+        peer.ctl("--token", admin.token(), "config", "set", "access.selfservice", "{\"tokens\":true,\"names\":1}")
+                .expectSuccess();
+        try {
+            dora.awaitAnswer(peer, "\"tokens\"", LIMIT);
+            signIn(dora, "account");
+            browser.control("New token").click();
+            assertThat(browser.find("dialog [name=role]").getText())
+                    .contains("own:")
+                    .doesNotContain("manage:");
+            browser.find("dialog [name=publish]").sendKeys("blog");
+            finishToken("ci").awaitAnswer(peer, "blog@dora", LIMIT);
+            browser.awaitText("[aria-label=Tokens]", "ends with desktop");
+            ConsoleLayout.assertFits(browser, "account-tokens");
+        } finally {
+            admin.require(peer, "DELETE", "/config/policy/access.selfservice");
+        }
     }
 
     @Test

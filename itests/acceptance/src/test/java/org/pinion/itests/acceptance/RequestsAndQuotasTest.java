@@ -235,6 +235,31 @@ class RequestsAndQuotasTest {
                     .singleElement()
                     .asString()
                     .contains("hers");
+            serveOneself(a, b);
         }
+    }
+
+    private void serveOneself(TestPeer a, TestPeer b) throws IOException {
+        assertThat(expect(b, "alice", "GET", "/whoami")).contains("\"may\":[]");
+        a.ctl("config", "set", "access.selfservice", "{\"tokens\":true,\"restore\":true,\"names\":1}")
+                .expectSuccess();
+        await(b, "alice", "/whoami", "[\"tokens\",\"restore\",\"publish\"]");
+
+        String thesis = root(add(b, "alice", "name=thesis", "a thesis"));
+        expect(b, "alice", "DELETE", "/pins/" + thesis);
+        assertThat(expect(b, "bob", "GET", "/trash")).doesNotContain(thesis);
+        assertThat(expect(b, "alice", "POST", "/trash/restore?force=true&pin=thesis"))
+                .contains("restored " + thesis);
+
+        String created = expect(b, "alice", "POST", "/tokens?name=ci&role=add&publish=blog");
+        tokens.put("ci", JSON.readTree(created).get("token").asText());
+        assertThat(b.ctl("--token", tokens.get("ci"), "publish", "--name", "blog@alice", thesis)
+                        .expectSuccess())
+                .contains("/ipns/");
+        assertThat(expect(b, "alice", "GET", "/content/cat?path=blog")).isEqualTo("a thesis");
+        assertThat(send(b, "bob", "GET", "/content/cat?path=blog@alice").status())
+                .isEqualTo(404);
+        expect(a, "root", "DELETE", "/tokens/test?user=alice");
+        await(b, "ci", "/whoami", "has been revoked");
     }
 }

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.simulator.Feature;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
@@ -109,9 +110,9 @@ class OwnRestoreTest extends OwnersFixture {
     @Test
     void aRestoreHasToFitIntoTheQuotaAndConcurrentOnesCountOnce() {
         pinAndUnpin(pin(X));
-        b.operator().call("QuotaSet", "user=alice", "bytes=" + (cluster.content.size(X) - 1));
+        b.operator().call("SetQuota", "user=alice", "bytes=" + (cluster.content.size(X) - 1));
         assertThat(restoreFirst("pin=" + X)).contains("the quota of alice is exceeded");
-        b.operator().call("QuotaSet", "user=alice", "pins=1", "bytes=" + cluster.content.size(X));
+        b.operator().call("SetQuota", "user=alice", "pins=1", "bytes=" + cluster.content.size(X));
         assertGone(X);
 
         cluster.commitTime = Duration.ofMillis(50);
@@ -145,8 +146,11 @@ class OwnRestoreTest extends OwnersFixture {
 
         cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(31));
         assertThat(listing(ALICE)).contains("No pins found");
+        // A start reads the reminders without waiting for the hourly round.
+        a.process().stop(Feature.REQUESTS);
+        a.process().start(Feature.REQUESTS);
         cluster.runUntil(
-                Duration.ofMinutes(70),
+                Duration.ofMinutes(5),
                 () -> SimulatedCluster.drain(a.get(ClusterRecords.class).scan("user-unpins", ""))
                         .isEmpty());
     }

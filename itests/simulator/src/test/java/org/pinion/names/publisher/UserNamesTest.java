@@ -87,7 +87,7 @@ class UserNamesTest extends NamesFixture {
         }
         assertThatThrownBy(() -> first.begin("e", "name=docs")).hasMessageContaining("11 different names");
 
-        third.call("QuotaSet", "user=alice", "bytes=1");
+        third.call("SetQuota", "user=alice", "bytes=1");
         assertThatThrownBy(() -> first.publish("large")).hasMessageContaining("the quota of alice is exceeded");
     }
 

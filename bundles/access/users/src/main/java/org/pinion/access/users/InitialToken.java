@@ -83,6 +83,7 @@ final class InitialToken {
                 new Token.Grant(Role.ADMIN, false, ""),
                 HexFormat.of().formatHex(TokenText.sha256(text)),
                 executors.clock().instant().truncatedTo(ChronoUnit.SECONDS),
+                null,
                 null);
     }
 

@@ -22,6 +22,7 @@ import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
+import org.pinion.toolkit.internal.SelfService;
 
 /** Keeps administrators from losing their access to the APIs without knowing it. Any thread; blocks on the disk. */
 final class Lockout {
@@ -46,7 +47,7 @@ final class Lockout {
     void check(EndpointCall call, Predicate<Token> revoked) {
         Caller caller = call.exchange().caller();
         boolean revokesItself = caller.role() == Role.ADMIN
-                && store.token(caller.attributes().getOrDefault(Token.ID_ATTRIBUTE, ""))
+                && store.token(caller.attributes().getOrDefault(SelfService.TOKEN_ID, ""))
                         .filter(revoked)
                         .isPresent();
         if (revokesItself && !call.flag(FORCE.name()) && !hasAdministratorBesides(revoked)) {

@@ -56,10 +56,9 @@ final class RevocationNotices {
                 peer -> new Notice(key)));
     }
 
-    /** Whether a peer has reported the revocation of the token or the removal of its user. */
+    /** Whether a peer has reported the revocation of the token or its parent, or the removal of its user. */
     synchronized boolean isRevoked(Token token) {
-        return received.contains(UserStore.revocationKey(token))
-                || received.contains(UserStore.revocationKey(token.account()));
+        return UserStore.endingKeys(token).anyMatch(received::contains);
     }
 
     /** Starts to receive notices. {@code onReceive} runs after each new one. */

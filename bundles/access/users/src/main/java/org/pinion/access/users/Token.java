@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.toolkit.internal.SelfService;
+import org.pinion.toolkit.internal.SiteNames;
 
 /**
  * A token as it is stored. Its record is written once and never changed.
@@ -31,6 +33,7 @@ import org.pinion.spi.access.Role;
  * @param hash the SHA-256 of its text, in hexadecimal digits
  * @param created when it was created
  * @param expires when it stops working; null for never
+ * @param parent the ID of the token with which its user created it; null if an administrator did
  */
 record Token(
         String id,
@@ -39,9 +42,8 @@ record Token(
         Grant grant,
         String hash,
         Instant created,
-        @Nullable Instant expires) {
-    /** The attribute of a {@link Caller} that holds the ID of the token in use. */
-    static final String ID_ATTRIBUTE = "token-id";
+        @Nullable Instant expires,
+        @Nullable String parent) {
 
     private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
@@ -57,16 +59,15 @@ record Token(
         boolean isHeldBy(Caller caller) {
             return caller.role().includes(role)
                     && (!allPins || caller.seesAllPins())
-                    && (publish.isEmpty()
-                            || caller.role().includes(Role.MANAGE)
-                            || publish.equals(caller.attributes().get(Caller.PUBLISH_NAME)));
+                    && (publish.isEmpty() || SiteNames.mayChange(publish, caller));
         }
     }
 
     /** Throws for a damaged record. */
     static Token decode(String id, byte[] value) {
         Map<String, String> fields = RecordFields.decode(value);
-        String hash = fields.getOrDefault("sha256", "");
+        String parent = fields.get("parent");
+        String hash = fields.getOrDefault(hashField(parent), "");
         String expires = fields.get("expires");
         Account account = Account.ofKey(fields.getOrDefault("account", "")).orElseThrow();
         if (!HASH.matcher(hash).matches()
@@ -85,16 +86,27 @@ record Token(
                 grant,
                 hash,
                 Instant.parse(fields.getOrDefault("created", "")),
-                expires == null ? null : Instant.parse(expires));
+                expires == null ? null : Instant.parse(expires),
+                parent);
+    }
+
+    /** An earlier release would accept a derived token after its parent's revocation, so it must not find the hash. */
+    private static String hashField(@Nullable String parent) {
+        return parent == null ? "sha256" : "derived_sha256";
     }
 
     byte[] encode() {
         Map<String, String> fields = new HashMap<>(Map.of(
-                "account", account.key(),
-                "name", name,
-                "role", grant.role().text(),
-                "sha256", hash,
-                "created", created.toString()));
+                "account",
+                account.key(),
+                "name",
+                name,
+                "role",
+                grant.role().text(),
+                hashField(parent),
+                hash,
+                "created",
+                created.toString()));
         if (expires != null) {
             fields.put("expires", expires.toString());
         }
@@ -103,6 +115,9 @@ record Token(
         }
         if (!grant.publish().isEmpty()) {
             fields.put("publish", grant.publish());
+        }
+        if (parent != null) {
+            fields.put("parent", parent);
         }
         return RecordFields.encode(fields);
     }
@@ -113,16 +128,24 @@ record Token(
 
     /** Whether a caller has authenticated with this token. */
     boolean isUsedBy(Caller caller) {
-        return id.equals(caller.attributes().get(ID_ATTRIBUTE));
+        return id.equals(caller.attributes().get(SelfService.TOKEN_ID));
+    }
+
+    /** Whether a caller of the same user may list it. A derived token sees only itself, so that it cannot revoke its parent. */
+    boolean isVisibleTo(Caller caller) {
+        return caller.attributes().containsKey(SelfService.PARENT_TOKEN_ID) ? isUsedBy(caller) : grant.isHeldBy(caller);
     }
 
     Caller caller() {
-        Map<String, String> attributes = new HashMap<>(Map.of(ID_ATTRIBUTE, id));
+        Map<String, String> attributes = new HashMap<>(Map.of(SelfService.TOKEN_ID, id));
         if (grant.allPins()) {
             attributes.put(Caller.ALL_PINS, "true");
         }
         if (!grant.publish().isEmpty()) {
             attributes.put(Caller.PUBLISH_NAME, grant.publish());
+        }
+        if (parent != null) {
+            attributes.put(SelfService.PARENT_TOKEN_ID, parent);
         }
         return new Caller(Caller.Kind.USER, account.user(), grant.role(), "token " + name, attributes);
     }

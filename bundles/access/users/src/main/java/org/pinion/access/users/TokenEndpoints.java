@@ -37,6 +37,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -44,15 +45,19 @@ import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.SelfService;
+import org.pinion.toolkit.internal.SiteNames;
 
 /**
- * The endpoints and commands for tokens. Only administrators create tokens. Other callers see those of their own tokens that
- * permit no more than the one in use. From the role {@code own} on they can revoke these; below it a token revokes only itself.
+ * The endpoints and commands for tokens. Administrators create any token, and other callers within a {@link TokenParent}.
+ * They see those of their own tokens that permit no more than the one in use. From the role {@code own} on they can
+ * revoke these; below it a token revokes only itself.
  */
 final class TokenEndpoints {
     private static final String EXPIRE_IN = "expire-in";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
-    private static final Pattern PUBLISHED_NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+
     private static final int MAX_NAMED_MATCHES = 5;
     private static final ApiSchema ROLE =
             ApiSchema.choice(Arrays.stream(Role.values()).map(Role::text).toArray(String[]::new));
@@ -61,6 +66,7 @@ final class TokenEndpoints {
     private final RevocationNotices notices;
     private final LastUsesJob lastUses;
     private final BooleanSupplier inUse;
+    private final Parts parts;
     private final Lockout lockout;
     private final InstantSource clock;
 
@@ -69,26 +75,34 @@ final class TokenEndpoints {
             RevocationNotices notices,
             LastUsesJob lastUses,
             BooleanSupplier inUse,
+            Parts parts,
             InstantSource clock) {
         this.store = store;
         this.notices = notices;
         this.lastUses = lastUses;
         this.inUse = inUse;
+        this.parts = parts;
         this.lockout = new Lockout(store, clock);
         this.clock = clock;
     }
 
     List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<TokenEndpoints>> declarations() {
         return List.of(
                 Endpoint.post(
                                 "TokenCreate",
                                 "/tokens",
                                 "Creates a token and shows it once; the first one switches authentication on")
                         .tag(UserEndpoints.TAG)
+                        .permission(Permission.WRITE)
+                        .callerScoped()
                         .sensitive()
                         .parameters(
-                                Parameter.query("user", ApiSchema.STRING, "The user who owns the token")
-                                        .asRequired(),
+                                Parameter.query(
+                                        "user", ApiSchema.USER, "The user who owns the token; by default yourself"),
                                 Parameter.query(
                                                 "role",
                                                 ROLE,
@@ -104,21 +118,36 @@ final class TokenEndpoints {
                                         "all-pins", ApiSchema.BOOLEAN, "Lets the token read the pins of all users"),
                                 Parameter.query(
                                         "publish",
-                                        ApiSchema.STRING,
+                                        ApiSchema.SITE,
                                         "Lets the token publish this one name of the cluster"),
                                 Confirmation.PARAMETER)
                         .response(Documents.json(NewUserToken.class))
-                        .command(EndpointCommand.of("tokens create").shownAs("{token}"))
-                        .json(this::create),
+                        .command(EndpointCommand.of("tokens create")
+                                .describedAs("""
+Administrators create any token, for a user from "users add". After "config set access.selfservice.tokens true", \
+users with the role own create tokens too, which permit no more than the one in use and end with it.
+""")
+                                .example(
+                                        "{} --user admin --role admin --name admin",
+                                        "creates an administrator's token, which should be the first")
+                                .example(
+                                        "{} --user alice --role own --name laptop",
+                                        "lets alice pin and unpin her own content")
+                                .example(
+                                        "{} --role add --name ci --publish blog",
+                                        "creates a token of your own that can publish one name")
+                                .shownAs("{token}"))
+                        .jsonOf(TokenEndpoints::create),
                 Endpoint.get("TokenList", "/tokens", "Lists your tokens; administrators see everybody's")
                         .tag(UserEndpoints.TAG)
                         .permission(Permission.READ)
                         .callerScoped()
                         .parameters(
-                                Parameter.query("user", ApiSchema.STRING, "Only the tokens of this user"),
+                                Parameter.query("user", ApiSchema.USER, "Only the tokens of this user"),
                                 Parameter.query("all", ApiSchema.BOOLEAN, "Includes revoked tokens"))
                         .response(Documents.lines(UserToken.class))
                         .command(EndpointCommand.of("tokens ls")
+                                .example("{} --user alice", "lists the tokens of alice")
                                 .column("USER", "user")
                                 .column("NAME", "name")
                                 .column("ROLE", "role")
@@ -126,45 +155,45 @@ final class TokenEndpoints {
                                 .column("EXPIRES", "expires")
                                 .column("LAST USED", "last_used")
                                 .column("ID", "id"))
-                        .json(this::list),
+                        .jsonOf(TokenEndpoints::list),
                 Endpoint.delete("TokenRevoke", "/tokens/{name}", "Revokes a token on all peers, for good")
                         .tag(UserEndpoints.TAG)
                         .permission(Permission.READ)
                         .sensitive()
                         .callerScoped()
                         .parameters(
-                                Parameter.path("name", "The token's name, or its ID from the list of tokens"),
+                                Parameter.path(
+                                        "name",
+                                        ApiSchema.STRING.with("format", "token"),
+                                        "The token's name, or its ID from the list of tokens"),
                                 Parameter.query(
                                         "user",
-                                        ApiSchema.STRING,
+                                        ApiSchema.USER,
                                         "The token's owner, if several users have a token of that name"),
                                 Lockout.FORCE)
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("tokens revoke", "name").shownAs("{message}"))
-                        .json(this::revoke));
+                        .command(EndpointCommand.of("tokens rm", "name")
+                                .alias("tokens revoke")
+                                .example("{} laptop", "revokes that token, and those that its user created with it")
+                                .shownAs("{message}"))
+                        .jsonOf(TokenEndpoints::revoke));
     }
 
     private NewUserToken create(EndpointCall call) {
-        Account account = UserEndpoints.require(store, call.text("user"));
-        String name = call.text("name");
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "a token's name must have 1 to 64 letters, digits and the characters . _ -,"
-                            + " and begin with a letter or digit");
-        }
-        call.exchange().auditTarget(account.user() + "/" + name + " (" + call.text("role") + ")");
-        if (TokenText.isId(name)) {
-            throw new IllegalArgumentException(
-                    "the name " + name + " looks like the ID of a token; choose another one");
-        }
+        Caller caller = call.exchange().caller();
+        String user = owner(call);
+        TokenParent parent =
+                caller.role() == Role.ADMIN ? null : TokenParent.of(caller, user, SelfService.of(parts), store);
+        Account account = parent == null
+                ? UserEndpoints.require(store, user)
+                : parent.token().account();
+        String name = newName(call, account);
         Token.Grant grant = grant(call);
         Instant now = clock.instant();
         Instant expires = expiry(call.text(EXPIRE_IN), now);
-        if (store.tokens(account).stream().anyMatch(other -> other.name().equals(name) && store.isActive(other, now))) {
-            throw new HttpStatusException(
-                    409,
-                    account.user() + " already has a token named " + name
-                            + "; choose another name, or revoke that token");
+        if (parent != null) {
+            grant = parent.limit(grant);
+            expires = parent.limit(expires);
         }
         String text = TokenText.generate(account.user());
         Token token = new Token(
@@ -174,8 +203,9 @@ final class TokenEndpoints {
                 grant,
                 HexFormat.of().formatHex(TokenText.sha256(text)),
                 now.truncatedTo(ChronoUnit.SECONDS),
-                expires);
-        String hint = hint(!inUse.getAsBoolean()) + confirmLockout(call, grant);
+                expires,
+                parent == null ? null : parent.token().id());
+        String hint = hint(!inUse.getAsBoolean()) + (parent == null ? confirmLockout(call, grant) : parent.hint());
         UserToken shown = describe(token);
         store.add(token);
         return new NewUserToken(
@@ -193,10 +223,41 @@ final class TokenEndpoints {
                 hint);
     }
 
+    private static String owner(EndpointCall call) {
+        Caller caller = call.exchange().caller();
+        String user = call.text("user");
+        if (user.isEmpty() && caller.kind() != Caller.Kind.USER) {
+            throw new IllegalArgumentException("name the token's owner with --user; \"users add\" adds a user");
+        }
+        return user.isEmpty() ? caller.user() : user;
+    }
+
+    private String newName(EndpointCall call, Account account) {
+        String name = call.text("name");
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "a token's name must have 1 to 64 letters, digits and the characters . _ -,"
+                            + " and begin with a letter or digit");
+        }
+        call.exchange().auditTarget(account.user() + "/" + name + " (" + call.text("role") + ")");
+        if (TokenText.isId(name)) {
+            throw new IllegalArgumentException(
+                    "the name " + name + " looks like the ID of a token; choose another one");
+        }
+        Instant now = clock.instant();
+        if (store.tokens(account).stream().anyMatch(other -> other.name().equals(name) && store.isActive(other, now))) {
+            throw new HttpStatusException(
+                    409,
+                    account.user() + " already has a token named " + name
+                            + "; choose another name, or revoke that token");
+        }
+        return name;
+    }
+
     private static Token.Grant grant(EndpointCall call) {
         Role role = Role.parse(call.text("role"));
         String publish = call.text("publish");
-        if (!publish.isEmpty() && !PUBLISHED_NAME.matcher(publish).matches()) {
+        if (!publish.isEmpty() && !SiteNames.isValid(publish)) {
             throw new IllegalArgumentException(
                     "publish must be a name of 1 to 63 lower-case letters, digits and dashes, such as blog");
         }
@@ -219,7 +280,8 @@ final class TokenEndpoints {
     }
 
     private static String hint(boolean first) {
-        String hint = "Store this token now; it is not shown again. ipfs-cluster-ctl reads it from CLUSTER_TOKEN.";
+        String hint =
+                "Store this token now; it is not shown again. Sign in with \"ipfs-cluster-ctl login URL\", or set CLUSTER_TOKEN.";
         if (!first) {
             return hint;
         }
@@ -262,7 +324,7 @@ final class TokenEndpoints {
                 : store.find(caller.user()).stream().toList();
         return accounts.stream()
                 .flatMap(account -> store.tokens(account).stream())
-                .filter(token -> token.grant().isHeldBy(caller));
+                .filter(token -> token.isVisibleTo(caller));
     }
 
     private CommandResult revoke(EndpointCall call) {
@@ -280,9 +342,14 @@ final class TokenEndpoints {
             return new CommandResult(what + " was already revoked");
         }
         lockout.check(call, token::equals);
-        store.revoke(token, clock.instant());
+        Instant now = clock.instant();
+        long derived = store.derivedFrom(token).stream()
+                .filter(one -> store.isActive(one, now))
+                .count();
+        store.revoke(token, now);
         notices.send(UserStore.revocationKey(token));
-        return new CommandResult(what + " was revoked");
+        return new CommandResult(
+                what + " was revoked" + (derived == 0 ? "" : ", and " + derived + " that it had created"));
     }
 
     /** Of several tokens with one name, an active one comes before an expired one, and that before a revoked one. */
@@ -338,6 +405,7 @@ final class TokenEndpoints {
                 token.expires(),
                 lastUses.of(token.id())
                         .map(time -> time.truncatedTo(ChronoUnit.SECONDS))
-                        .orElse(null));
+                        .orElse(null),
+                token.parent());
     }
 }

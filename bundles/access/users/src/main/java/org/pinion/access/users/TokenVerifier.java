@@ -86,12 +86,15 @@ final class TokenVerifier {
             throw refused(
                     "the token is unknown; it is mistyped, belongs to another cluster, or has not reached this peer yet");
         }
+        boolean isDerived = known.token.parent() != null;
+        String remedy = isDerived ? "; its user can create a new one" : "; ask an administrator for a new one";
         if (known.revoked) {
-            throw refused("the token has been revoked; ask an administrator for a new one");
+            throw refused(
+                    "the token" + (isDerived ? ", or the one that created it," : "") + " has been revoked" + remedy);
         }
         Instant now = clock.instant();
         if (known.token.isExpired(now)) {
-            throw refused("the token expired at " + known.token.expires() + "; ask an administrator for a new one");
+            throw refused("the token expired at " + known.token.expires() + remedy);
         }
         if (now.isAfter(known.nextUseReport)) {
             known.nextUseReport = now.plus(USE_PRECISION);

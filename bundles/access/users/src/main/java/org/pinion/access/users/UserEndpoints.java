@@ -23,6 +23,7 @@ import org.pinion.json.model.users.User;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -49,6 +50,10 @@ final class UserEndpoints {
     }
 
     List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<UserEndpoints>> declarations() {
         return List.of(
                 Endpoint.post("UserAdd", "/users/{name}", "Adds a user, who can then be given tokens")
                         .tag(TAG)
@@ -61,28 +66,35 @@ final class UserEndpoints {
                                         ApiSchema.BOOLEAN,
                                         "Takes over the name of a removed user, with their pins and quota but not their tokens"))
                         .response(Documents.json(CommandResult.class))
-                        .command(EndpointCommand.of("users add", "name").shownAs("{message}"))
-                        .json(this::add),
+                        .command(EndpointCommand.of("users add", "name")
+                                .describedAs("""
+Next, give the user a token with "tokens create". "config get access.selfservice" shows whether users may \
+create further tokens, undo their unpins and publish names of their own.
+""")
+                                .example("{} alice", "adds the user alice")
+                                .shownAs("{message}"))
+                        .jsonOf(UserEndpoints::add),
                 Endpoint.get("UserList", "/users", "Lists the users")
                         .tag(TAG)
                         .response(Documents.lines(User.class))
                         .command(EndpointCommand.of("users ls")
+                                .example("{}", "lists the users with the number of their tokens")
                                 .column("NAME", "name")
                                 .column("TOKENS", "tokens")
                                 .column("CREATED", "created"))
-                        .json(call -> Cursor.of(store.accounts(""))
-                                .filter(account -> !store.isRemoved(account))
-                                .map(this::describe)),
+                        .jsonOf((users, call) -> users.list()),
                 Endpoint.delete(
                                 "UserRemove",
                                 "/users/{name}",
                                 "Removes a user and revokes their tokens; their pins stay")
                         .tag(TAG)
                         .sensitive()
-                        .parameters(Parameter.path("name", "The user's name"), Lockout.FORCE)
+                        .parameters(Parameter.path("name", ApiSchema.USER, "The user's name"), Lockout.FORCE)
                         .response(Documents.json(RemovedUser.class))
-                        .command(EndpointCommand.of("users rm", "name").shownAs("{message}"))
-                        .json(this::remove));
+                        .command(EndpointCommand.of("users rm", "name")
+                                .example("{} alice", "ends all access of alice")
+                                .shownAs("{message}"))
+                        .jsonOf(UserEndpoints::remove));
     }
 
     /** The account of a user, or 404. */
@@ -119,6 +131,12 @@ final class UserEndpoints {
         return new CommandResult("user " + user + " was added");
     }
 
+    private Cursor<User> list() {
+        return Cursor.of(store.accounts(""))
+                .filter(account -> !store.isRemoved(account))
+                .map(this::describe);
+    }
+
     private RemovedUser remove(EndpointCall call) {
         Account account = require(store, call.text("name"));
         lockout.check(call, token -> token.account().equals(account));
@@ -128,7 +146,7 @@ final class UserEndpoints {
         return new RemovedUser(
                 "user " + user + " was removed, and their tokens are revoked",
                 "Their content stays pinned. \"requests ls --user " + user + "\" lists it, and \"requests rm " + user
-                        + "\" gives it up.");
+                        + "\" gives it up. Names that end in @" + user + " stay published until \"names rm\".");
     }
 
     private User describe(Account account) {

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.pinion.spi.access.Users;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
@@ -33,6 +34,7 @@ import org.pinion.toolkit.table.TableRows;
  */
 final class UserStore {
     private static final String TIME = "time";
+    private static final String TOKEN_PREFIX = "token/";
 
     /** By {@link Account#key}. Only the presence of a key counts. */
     private static final Table<Instant> USERS = times("users");
@@ -68,7 +70,14 @@ final class UserStore {
     }
 
     static String revocationKey(Token token) {
-        return "token/" + token.id();
+        return TOKEN_PREFIX + token.id();
+    }
+
+    /** The keys of the revocations that end a token: its own, its user's and its parent's. */
+    static Stream<String> endingKeys(Token token) {
+        return Stream.concat(
+                Stream.of(revocationKey(token), revocationKey(token.account())),
+                Stream.ofNullable(token.parent()).map(TOKEN_PREFIX::concat));
     }
 
     static String revocationKey(Account account) {
@@ -136,8 +145,15 @@ final class UserStore {
         return owned;
     }
 
+    /** The tokens that were created with one, including those that have ended. */
+    List<Token> derivedFrom(Token parent) {
+        return tokens(parent.account()).stream()
+                .filter(token -> parent.id().equals(token.parent()))
+                .toList();
+    }
+
     boolean isRevoked(Token token) {
-        return revocations.contains(revocationKey(token)) || isRemoved(token.account());
+        return endingKeys(token).anyMatch(revocations::contains);
     }
 
     boolean isActive(Token token, Instant now) {

@@ -113,7 +113,7 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     @Override
     public List<Endpoint> endpoints() {
         List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, notices, clock).endpoints());
-        all.addAll(new TokenEndpoints(store, notices, lastUses, this::isInUse, clock).endpoints());
+        all.addAll(new TokenEndpoints(store, notices, lastUses, this::isInUse, parts, clock).endpoints());
         return all;
     }
 

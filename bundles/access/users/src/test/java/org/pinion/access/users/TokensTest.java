@@ -181,7 +181,7 @@ final class TokensTest {
         assertThatThrownBy(() -> peer.call(laptop, "TokenList", "user=bob"))
                 .hasMessageContaining("only administrators");
         assertThatThrownBy(() -> peer.call(laptop, "TokenCreate", "user=alice", "role=read", "name=x"))
-                .hasMessageContaining("closed");
+                .hasMessageContaining("users cannot create tokens");
         assertThatThrownBy(() -> peer.call(ci, "TokenRevoke", "name=viewer")).hasMessageContaining("only itself");
         peer.call(ci, "TokenRevoke", "name=ci");
         peer.call(laptop, "TokenRevoke", "name=viewer");

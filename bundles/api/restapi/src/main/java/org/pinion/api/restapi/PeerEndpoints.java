@@ -114,7 +114,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         all.addAll(Declaration.bind(BulkRoutes.declarations(), new BulkRoutes(parts, pins, executors)));
         all.addAll(Declaration.bind(StateRoutes.declarations(), new StateRoutes(parts, executors)));
         all.addAll(Declaration.bind(FollowerTemplateRoute.declarations(), new FollowerTemplateRoute(parts)));
-        all.add(WhoAmI.endpoint());
+        all.addAll(Declaration.bind(WhoAmI.declarations(), parts));
         all.addAll(Declaration.bind(EventStreams.declarations(), events));
         all.addAll(Declaration.bind(OpenApi.declarations(), this));
         all.addAll(Declaration.bind(CommandList.declarations(), this));

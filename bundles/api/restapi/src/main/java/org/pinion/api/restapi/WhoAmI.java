@@ -13,47 +13,55 @@
  */
 package org.pinion.api.restapi;
 
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TreeMap;
+import org.pinion.json.document.Documents;
+import org.pinion.json.model.users.CallerIdentity;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
-import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.SelfService;
 
 /** The endpoint that tells callers how the peer has identified them. */
 final class WhoAmI {
-    private static final ApiSchema CALLER = ApiSchema.OBJECT
-            .field("kind", ApiSchema.STRING.describedAs("operator or user"))
-            .field("user", ApiSchema.STRING)
-            .field("role", ApiSchema.STRING.describedAs("read, add, own, manage or admin"))
-            .field("credential", ApiSchema.STRING.describedAs("Empty if the API requires no authentication"))
-            .field("sees_all_pins", ApiSchema.BOOLEAN)
-            .field("attributes", ApiSchema.OBJECT);
-
     private WhoAmI() {}
 
-    static Endpoint endpoint() {
-        return Endpoint.get("WhoAmI", "/whoami", "Shows the user and the role of the caller")
+    static List<Declaration<Parts>> declarations() {
+        return List.of(Endpoint.get("WhoAmI", "/whoami", "Shows the user and the role of the caller")
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
                 .callerScoped()
-                .response(Payload.json(CALLER))
-                .command(EndpointCommand.of("whoami"))
-                .json(call -> describe(call.exchange().caller()));
+                .response(Documents.json(CallerIdentity.class))
+                .command(EndpointCommand.of("whoami")
+                        .describedAs(
+                                "The field may says whether you can create tokens, restore unpins and publish names.")
+                        .example("{}", "shows whose token is in use"))
+                .jsonOf((parts, call) -> describe(call.exchange().caller(), SelfService.of(parts))));
     }
 
-    private static Map<String, Object> describe(Caller caller) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("kind", caller.kind().name().toLowerCase(Locale.ROOT));
-        json.put("user", caller.user());
-        json.put("role", caller.role().text());
-        json.put("credential", caller.credential());
-        json.put("sees_all_pins", caller.seesAllPins());
-        json.put("attributes", new TreeMap<>(caller.attributes()));
-        return json;
+    private static CallerIdentity describe(Caller caller, SelfService allowed) {
+        List<String> may = new ArrayList<>();
+        if (allowed.letsCreateTokens(caller)) {
+            may.add("tokens");
+        }
+        if (allowed.letsRestore(caller)) {
+            may.add("restore");
+        }
+        if (allowed.letsPublish(caller)) {
+            may.add("publish");
+        }
+        return new CallerIdentity(
+                caller.kind().name().toLowerCase(Locale.ROOT),
+                caller.user(),
+                caller.role().text(),
+                caller.credential(),
+                caller.seesAllPins(),
+                new TreeMap<>(caller.attributes()),
+                may);
     }
 }

@@ -13,18 +13,24 @@
  */
 package org.pinion.json.model.users;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import org.pinion.json.document.Document;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
+
 /** The response of {@code GET /whoami}: how the peer has identified the caller. An earlier release leaves out {@code may}. */
 public record CallerIdentity(
         @DocumentField("operator or user") String kind,
         String user,
         @DocumentField("read, add, own, manage or admin") String role,
-        @DocumentField("Empty if the API requires no authentication") String credential,
+
+        @DocumentField("Empty if the API requires no authentication")
+        String credential,
+
         boolean seesAllPins,
         Map<String, String> attributes,
-        @DocumentField(value = "Which of tokens, restore and publish the caller is allowed", optional = true) @Nullable List<String> may)
+
+        @DocumentField(value = "Which of tokens, restore and publish the caller is allowed", optional = true) @Nullable
+        List<String> may)
         implements Document {}

@@ -37,7 +37,24 @@ public record UserToken(
         @DocumentField(optional = true) @Nullable Instant expires,
 
         @DocumentField(value = "Updated at most once an hour", optional = true) @Nullable
-        Instant lastUsed, @DocumentField(value = "The ID of the token from which it is derived, and with which it ends", optional = true) @Nullable String parent) implements Document {
-/** A token that is not derived from another. */
-public UserToken(String id, String name, String user, String role, boolean allPins, @Nullable String publish, String state, Instant created, @Nullable Instant expires, @Nullable Instant lastUsed) { this(id, name, user, role, allPins, publish, state, created, expires, lastUsed, null); }
+        Instant lastUsed,
+
+        @DocumentField(value = "The ID of the token from which it is derived, and with which it ends", optional = true)
+        @Nullable
+        String parent)
+        implements Document {
+    /** A token that is not derived from another. */
+    public UserToken(
+            String id,
+            String name,
+            String user,
+            String role,
+            boolean allPins,
+            @Nullable String publish,
+            String state,
+            Instant created,
+            @Nullable Instant expires,
+            @Nullable Instant lastUsed) {
+        this(id, name, user, role, allPins, publish, state, created, expires, lastUsed, null);
+    }
 }
