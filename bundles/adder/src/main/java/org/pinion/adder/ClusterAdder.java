@@ -41,11 +41,13 @@ import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.MergingAdder;
+import org.pinion.spi.adder.ReplacingAdder;
 import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
@@ -62,7 +64,7 @@ import org.pinion.toolkit.guard.Guards;
  * that got the blocks.
  */
 @Component(service = {Adder.class, MergingAdder.class, TargetedAdder.class})
-public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
+public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAdder {
     /** More copies than anybody has peers: the allocator then names all that could hold a pin, best first. */
     private static final int MAX_RANKED = 10_000;
 
@@ -121,6 +123,18 @@ public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
                 }
             } else if (pinset.get().get(pin.cid()).isEmpty()) {
                 // The parts of sharded content that exist keep their names and holders.
+                await(pinset.call(cluster -> cluster.pin(pin)));
+            }
+        });
+    }
+
+    @Override
+    public Adder replacing(Consumer<PinMerger.Result> pinned) {
+        return (source, params, output) -> add(source, params, output, pin -> {
+            boolean isRoot = pin.type() == PinType.DATA || pin.type() == PinType.META;
+            if (isRoot && pinset.get() instanceof PinReplacer replacer) {
+                pinned.accept(await(replacer.replace(pin)));
+            } else {
                 await(pinset.call(cluster -> cluster.pin(pin)));
             }
         });
@@ -214,8 +228,11 @@ public final class ClusterAdder implements Adder, MergingAdder, TargetedAdder {
     /** Whether the pin goes to every peer, then and later: such pins name no peers. */
     private boolean isEverywhere(PinOptions options) {
         ClusterConfig current = config.now();
-        int min = options.replicationMin();
-        return min < 0 || (min == 0 && current != null && current.settings().replicationMin() < 0);
+        PinOptions complete = current == null
+                ? options
+                : options.withFallbackReplication(
+                        current.settings().replicationMin(), current.settings().replicationMax());
+        return complete.replicationMin() < 0;
     }
 
     private Route route(Pin pin, boolean local) {

@@ -13,11 +13,11 @@
  */
 package org.pinion.client;
 
-import java.time.Duration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -60,7 +60,8 @@ import org.pinion.spi.state.SearchText;
  * there. Closing a cursor early gives up its connection; closing the client ends every call that is under way on any
  * thread.
  */
-public final class ClusterClient extends ClusterTopics implements PeerCalls, PinCalls, StatusCalls, HealthCalls, AutoCloseable {
+public final class ClusterClient extends ClusterTopics
+        implements PeerCalls, PinCalls, StatusCalls, HealthCalls, AutoCloseable {
     private final HttpTransport http;
 
     /** A client that connects when it is used. */
@@ -88,6 +89,11 @@ public final class ClusterClient extends ClusterTopics implements PeerCalls, Pin
         return new ListCalls(http);
     }
 
+    /** The calls that replace, merge or edit the options of existing pins. They use this client's connections. */
+    public PinEditCalls pinEdits() {
+        return new PinEditCalls(http);
+    }
+
     /** The calls that list and read content. They use this client's connections. */
     public ContentCalls content() {
         return new ContentCalls(http);
@@ -112,10 +118,13 @@ public final class ClusterClient extends ClusterTopics implements PeerCalls, Pin
 
     /** As {@link #token()}, with a lifetime of at least one second. A peer of IPFS Cluster ignores the lifetime. */
     public String token(Duration lifetime) {
-return http.one("POST", "/token" + QueryString.EMPTY.with("expire-in", lifetime).encoded(), in -> ApiRecords.field(in, "token"));
-}
+        return http.one(
+                "POST",
+                "/token" + QueryString.EMPTY.with("expire-in", lifetime).encoded(),
+                in -> ApiRecords.field(in, "token"));
+    }
 
-/** All peers, as they answer; those that could not be reached come last, with an error. */
+    /** All peers, as they answer; those that could not be reached come last, with an error. */
     @Override
     public Cursor<PeerInfo> peers() {
         return http.stream("GET", "/peers", PeerRecords::peer);
@@ -176,15 +185,15 @@ return http.one("POST", "/token" + QueryString.EMPTY.with("expire-in", lifetime)
 
     /** Pins a CID. The options replace those of an existing pin. */
     public Pin pin(Cid cid, PinOptions options) {
-return http.one("POST", "/pins/" + cid + "?" + Queries.of(options), PinRecords::pin);
-}
+        return http.one("POST", "/pins/" + cid + "?" + Queries.of(options), PinRecords::pin);
+    }
 
     /** Removes the pin of a CID, and returns it as it was. */
     public Pin unpin(Cid cid) {
-return http.one("DELETE", "/pins/" + cid, PinRecords::pin);
-}
+        return http.one("DELETE", "/pins/" + cid, PinRecords::pin);
+    }
 
-/** Removes the pin that a path leads to; it is returned as it was. */
+    /** Removes the pin that a path leads to; it is returned as it was. */
     @Override
     public Pin unpin(String path) {
         return http.one("DELETE", "/pins" + encodePath(path), PinRecords::pin);
@@ -484,7 +493,7 @@ return http.one("DELETE", "/pins/" + cid, PinRecords::pin);
     }
 
     /** Whether the peer serves requests, ready or not. */
-public boolean isAlive() {
+    public boolean isAlive() {
         try {
             http.none("GET", "/health");
             return true;
@@ -551,7 +560,7 @@ public boolean isAlive() {
     }
 
     /** Every segment by itself: slashes stay. */
-    private static String encodePath(String path) {
+    static String encodePath(String path) {
         List<String> segments = new ArrayList<>();
         for (String segment : path.split("/", -1)) {
             segments.add(encode(segment).replace("+", "%20"));

@@ -195,7 +195,17 @@ final class HttpTransport implements AutoCloseable {
     }
 
     void add(String target, AddSource source, Executor sender, AddOutput output) throws IOException {
-        try (DocumentCursor<AddOutput.Added> rows = upload(target, new Upload(source), sender, PinRecords::added)) {
+        add(target, source, sender, output, PinRecords::added);
+    }
+
+    void add(
+            String target,
+            AddSource source,
+            Executor sender,
+            AddOutput output,
+            DocumentCursor.Reader<AddOutput.Added> reader)
+            throws IOException {
+        try (DocumentCursor<AddOutput.Added> rows = upload(target, new Upload(source), sender, reader)) {
             AddOutput.Added last = null;
             for (AddOutput.Added row = rows.next(); row != null; row = rows.next()) {
                 last = row.cid() == null ? last : row;
@@ -262,7 +272,9 @@ final class HttpTransport implements AutoCloseable {
                 String path = at.target();
                 // Beside the prefix, a reverse proxy serves other applications, which must not get the token.
                 authorized &= settings.token().isEmpty() || PathPrefix.contains(moved.pathPrefix(), path);
-                exchange = home ? first(method, prefix -> path, authorized ? head : others, body) : away(at, method, others, body);
+                exchange = home
+                        ? first(method, prefix -> path, authorized ? head : others, body)
+                        : away(at, method, others, body);
             }
             return exchange;
         } catch (IOException | IllegalArgumentException e) {

@@ -190,7 +190,7 @@ final class JsonIn {
         return pin(null);
     }
 
-    /** Reads a pin, and first offers each field that is not null to {@code others}, which may read a number or a boolean. */
+    /** Reads a pin, and first offers each field that is not null to {@code others}, which may read those that pins do not have. */
     Pin pin(@Nullable Field others) throws IOException {
         try {
             return pins.read(

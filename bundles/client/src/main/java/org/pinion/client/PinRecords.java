@@ -159,6 +159,10 @@ final class PinRecords {
     }
 
     static AddOutput.Added added(JsonIn in) throws IOException {
+        return added(in, field -> {});
+    }
+
+    static AddOutput.Added added(JsonIn in, JsonIn.Field others) throws IOException {
         var it = new Object() {
             String name = "";
 
@@ -176,7 +180,7 @@ final class PinRecords {
                 case "bytes" -> it.bytes = in.number();
                 case "size" -> it.size = in.number();
                 case "allocations" -> it.allocations = in.peers();
-                default -> {}
+                default -> others.read(field);
             }
         });
         return new AddOutput.Added(it.name, it.cid, it.bytes, it.size, it.allocations);

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -93,6 +94,24 @@ public final class PinJsonWriter {
         out.writeStartObject();
         pinFields(out, pin, form);
         out.writeEndObject();
+    }
+
+    /** Writes the response to a pin request, with the former values of the options that it has replaced, if there are any. */
+    public void submittedPin(JsonGenerator out, Pin pin, Map<String, String> replaced) throws IOException {
+        out.writeStartObject();
+        pinFields(out, pin, PinForm.SUBMITTED);
+        replacedField(out, replaced);
+        out.writeEndObject();
+    }
+
+    static void replacedField(JsonGenerator out, Map<String, String> replaced) throws IOException {
+        if (!replaced.isEmpty()) {
+            out.writeObjectFieldStart("replaced");
+            for (Map.Entry<String, String> option : new TreeMap<>(replaced).entrySet()) {
+                out.writeStringField(GoJson.wellFormed(option.getKey()), GoJson.wellFormed(option.getValue()));
+            }
+            out.writeEndObject();
+        }
     }
 
     /** Writes a stored pin as one object, with its size. */

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
@@ -220,6 +221,12 @@ public final class RecordWriter {
 
     /** The same, for a root that a merge may have found in the pin set. */
     public void added(JsonGenerator out, AddOutput.Added entry, boolean alreadyPinned) throws IOException {
+        added(out, entry, alreadyPinned, Map.of());
+    }
+
+    /** The same, with the former values of the options that the add has replaced. */
+    public void added(JsonGenerator out, AddOutput.Added entry, boolean alreadyPinned, Map<String, String> replaced)
+            throws IOException {
         out.writeStartObject();
         out.writeStringField("name", GoJson.wellFormed(entry.name()));
         out.writeFieldName("cid");
@@ -233,6 +240,7 @@ public final class RecordWriter {
         if (alreadyPinned) {
             out.writeBooleanField("already_pinned", true);
         }
+        PinJsonWriter.replacedField(out, replaced);
         out.writeEndObject();
     }
 

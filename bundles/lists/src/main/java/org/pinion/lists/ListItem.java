@@ -40,9 +40,10 @@ public sealed interface ListItem {
             }
             SortedMap<String, String> metadata = new TreeMap<>(defaults.metadata());
             metadata.putAll(options.metadata());
+            PinOptions copies = options.withFallbackReplication(defaults.replicationMin(), defaults.replicationMax());
             return new PinOptions(
-                    options.replicationMin() == 0 ? defaults.replicationMin() : options.replicationMin(),
-                    options.replicationMax() == 0 ? defaults.replicationMax() : options.replicationMax(),
+                    copies.replicationMin(),
+                    copies.replicationMax(),
                     options.name().isEmpty() ? defaults.name() : options.name(),
                     hasMode ? options.mode() : defaults.mode(),
                     options.shardSize() == 0 ? defaults.shardSize() : options.shardSize(),

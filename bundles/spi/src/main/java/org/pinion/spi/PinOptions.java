@@ -66,6 +66,22 @@ public record PinOptions(
         return new Builder();
     }
 
+    /**
+     * These options with a fallback for each replication factor that is 0. A fallback that contradicts the one given factor
+     * becomes equal to it, and a fallback of 0 leaves its factor open.
+     */
+    public PinOptions withFallbackReplication(int fallbackMin, int fallbackMax) {
+        int min = replicationMin == 0 ? fallbackMin : replicationMin;
+        int max = replicationMax == 0 ? fallbackMax : replicationMax;
+        boolean contradicts = min != 0 && max != 0 && (min > max || (min < 0) != (max < 0));
+        if (contradicts && replicationMax == 0 && (replicationMin > 0 || replicationMin == -1)) {
+            max = min;
+        } else if (contradicts && replicationMin == 0 && (replicationMax > 0 || replicationMax == -1)) {
+            min = max;
+        }
+        return toBuilder().replication(min, max).build();
+    }
+
     /** A builder with these values. */
     public Builder toBuilder() {
         return new Builder()

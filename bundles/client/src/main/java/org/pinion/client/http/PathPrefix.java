@@ -39,6 +39,7 @@ public final class PathPrefix {
     /** Whether a request target stays below a prefix, however a server resolves its dot segments. */
     public static boolean contains(String prefix, String target) {
         String path = target.split("\\?", 2)[0] + "/";
-        return prefix.isEmpty() || (path.startsWith(prefix + "/") && !path.matches("(?i).*(/|%2f)(\\.|%2e){2}(/|%2f|;).*"));
+        return prefix.isEmpty()
+                || (path.startsWith(prefix + "/") && !path.matches("(?i).*(/|%2f)(\\.|%2e){2}(/|%2f|;).*"));
     }
 }

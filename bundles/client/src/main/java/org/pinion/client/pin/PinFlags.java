@@ -38,6 +38,21 @@ public final class PinFlags {
         PeerId peer(String text);
     }
 
+    /**
+     * The options that all commands have which make a pin.
+     *
+     * @param replicationAliases more names of {@code --replication}; in {@code add}, its letter means recursive
+     */
+    public static List<Option> common(String... replicationAliases) {
+        List<String> names = new ArrayList<>(List.of("replication"));
+        names.addAll(List.of(replicationAliases));
+        List<Option> options = new ArrayList<>();
+        options.add(Option.number("0", "set both replication factors, unless 0", names.toArray(String[]::new)));
+        options.addAll(replication());
+        options.addAll(description("comma-separated peers to allocate first"));
+        return List.copyOf(options);
+    }
+
     /** How many copies there shall be. */
     public static List<Option> replication() {
         return List.of(
@@ -76,6 +91,9 @@ public final class PinFlags {
                 .replication(call.number("replication-min"), call.number("replication-max"))
                 .metadata(metadata(call))
                 .userAllocations(allocations(call, reader));
+        if (call.given("replication") && call.number("replication") != 0) {
+            options.replication(call.number("replication"), call.number("replication"));
+        }
         expiry(call, options);
         return options;
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
@@ -49,7 +51,7 @@ import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.guard.GuardAbsentException;
 
 /** Implements {@link Pinset} and {@link PinMerger}: the operator's commands, which change only the operator's terms. */
-public final class PinsetService implements Pinset, PinMerger {
+public final class PinsetService implements Pinset, PinMerger, PinReplacer {
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<PinState> state;
@@ -76,6 +78,19 @@ public final class PinsetService implements Pinset, PinMerger {
     @Override
     public CompletionStage<Pin> pin(Pin pin) {
         return pins.change(pin.cid(), ownership -> pin(OwnerMarks.strip(pin), ownership));
+    }
+
+    @Override
+    public CompletionStage<Result> replace(Pin pin) {
+        return pins.change(
+                pin.cid(),
+                ownership -> pin(OwnerMarks.strip(pin), ownership).thenApply(written -> {
+                    Pin before = ownership.operators();
+                    Pin after = OwnerMarks.of(written).operators();
+                    return before == null || after == null || before.isExpired(now())
+                            ? new Result(written, ownership.stored() != null)
+                            : Result.replacing(written, before, after);
+                }));
     }
 
     private CompletionStage<Pin> pin(Pin pin, Ownership ownership) {
@@ -203,17 +218,23 @@ public final class PinsetService implements Pinset, PinMerger {
 
     @Override
     public CompletionStage<Result> mergePath(String path, PinOptions options, PinMerge merge) {
-        return calls.callWithRetry(GuardAbsentException::isRecent, () -> {
-            PinRules.checkWritable(config.get().settings());
-            return resolve(unblocked(path)).thenCompose(cid -> merge(Pin.of(cid, options), merge));
-        });
+        return atPath(path, cid -> merge(Pin.of(cid, options), merge));
     }
 
     @Override
     public CompletionStage<Pin> pinPath(String path, PinOptions options) {
+        return atPath(path, cid -> pin(Pin.of(cid, options)));
+    }
+
+    @Override
+    public CompletionStage<Result> replacePath(String path, PinOptions options) {
+        return atPath(path, cid -> replace(Pin.of(cid, options)));
+    }
+
+    private <T> CompletionStage<T> atPath(String path, Function<Cid, CompletionStage<T>> change) {
         return calls.callWithRetry(GuardAbsentException::isRecent, () -> {
             PinRules.checkWritable(config.get().settings());
-            return resolve(unblocked(path)).thenCompose(cid -> pin(Pin.of(cid, options)));
+            return resolve(unblocked(path)).thenCompose(change);
         });
     }
 

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
@@ -33,6 +35,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.config.Replication;
 import org.pinion.spi.datastore.Datastore;
 
 /** Merges through the service that the APIs call. */
@@ -141,5 +144,37 @@ class MergeRulesTest {
                 .isEqualTo(meta.withOptions(full.toBuilder().name("new").build()));
         assertThatThrownBy(() -> merge(PinOptions.builder().replication(3, 3)))
                 .hasMessageContaining("is sharded content");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-1,-1, 2,0, 2,2",
+        "-1,-1, 0,2, 2,2",
+        "1,3, 2,0, 2,3",
+        "1,2, 3,0, 3,3",
+        "2,3, 0,1, 1,1",
+        "1,2, -1,0, -1,-1",
+        "1,2, 0,-1, -1,-1"
+    })
+    void aSingleFactorMovesTheOtherOnlyIfTheyContradict(
+            int oldMin, int oldMax, int givenMin, int givenMax, int min, int max) {
+        PinOptions.Builder given = PinOptions.builder().replication(givenMin, givenMax);
+        PinOptions expected = PinOptions.builder().replication(min, max).build();
+        pinned(Pin.of(cid(1), PinOptions.builder().replication(oldMin, oldMax).build()));
+        assertThat(merge(given).pin().options()).isEqualTo(expected);
+        assertThat(Replication.withDefaults(given.build(), oldMin, oldMax)).isEqualTo(expected);
+    }
+
+    @Test
+    void aReplacementReportsOnlyTheValuesThatAreGone() {
+        assertThat(Fakes.now(pinset.replace(Pin.of(cid(1), full))).replaced()).isEmpty();
+        assertThat(Fakes.now(pinset.replace(Pin.of(cid(1), full))).replaced()).isEmpty();
+        PinOptions fewer = PinOptions.builder()
+                .replication(1, 1)
+                .metadata(Map.of("a", "1", "c", "3"))
+                .build();
+        assertThat(Fakes.now(pinset.replace(Pin.of(cid(1), fewer))).replaced())
+                .containsOnlyKeys("name", "meta-b", "replication", "expire-at", "allocations")
+                .containsValues("site", "2", "2 to 2");
     }
 }

@@ -13,7 +13,7 @@
  */
 /** Turns files into DAGs on the allocated peers. */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 @NullMarked
 package org.pinion.spi.adder;
 

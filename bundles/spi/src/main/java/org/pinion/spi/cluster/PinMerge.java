@@ -71,9 +71,10 @@ public record PinMerge(Set<String> cleared, boolean keepsMode) {
             kept = kept.toBuilder().mode(PinMode.RECURSIVE).expireAt(null).build();
         }
         metadata.putAll(given.metadata());
+        PinOptions copies = given.withFallbackReplication(kept.replicationMin(), kept.replicationMax());
         return new PinOptions(
-                given.replicationMin() == 0 ? kept.replicationMin() : given.replicationMin(),
-                given.replicationMax() == 0 ? kept.replicationMax() : given.replicationMax(),
+                copies.replicationMin(),
+                copies.replicationMax(),
                 given.name().isEmpty() ? kept.name() : given.name(),
                 keepsMode ? kept.mode() : given.mode(),
                 kept.shardSize(),

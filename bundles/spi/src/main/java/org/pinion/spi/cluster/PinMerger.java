@@ -13,10 +13,17 @@
  */
 package org.pinion.spi.cluster;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.placement.PlacementRules;
 
 /**
  * Pins like {@link Pinset}, with its threads and errors, but merges the options into those of an existing pin. That pin keeps its
@@ -39,10 +46,63 @@ public interface PinMerger {
     }
 
     /**
-     * The outcome of a merge.
+     * The outcome of a merge or a replacement.
      *
      * @param pin the pin as it was written
      * @param alreadyPinned whether the CID was in the pin set before
+     * @param replaced the former values of the caller's own options that a {@link PinReplacer} has changed or removed. The keys are
+     *     {@code name}, {@code replication}, {@code expire-at}, {@code origins}, {@code allocations}, {@code require}, {@code exclude},
+     *     {@code spread} and {@code meta-KEY}
      */
-    record Result(Pin pin, boolean alreadyPinned) {}
+    record Result(Pin pin, boolean alreadyPinned, Map<String, String> replaced) {
+        /** Copies the map. */
+        public Result {
+            replaced = Map.copyOf(replaced);
+        }
+
+        /** A result without replaced options. */
+        public Result(Pin pin, boolean alreadyPinned) {
+            this(pin, alreadyPinned, Map.of());
+        }
+
+        /** The result of replacing one owner's pin, as it was {@code before}, by that owner's pin {@code after}. */
+        public static Result replacing(Pin written, Pin before, Pin after) {
+            Map<String, String> replaced = values(before.options());
+            replaced.entrySet().removeAll(values(after.options()).entrySet());
+            // A pin that moves keeps its former holders as surplus allocations at first.
+            boolean moves = written.allocations().size() > written.options().replicationMax()
+                    || !written.allocations().containsAll(before.allocations());
+            if (moves && !written.isEverywhere() && !before.allocations().isEmpty()) {
+                replaced.put("allocations", joined(before.allocations()));
+            }
+            return new Result(written, true, replaced);
+        }
+
+        private static Map<String, String> values(PinOptions options) {
+            Instant end = options.expireAt();
+            Map<String, String> values = new HashMap<>();
+            values.put("name", options.name());
+            values.put(
+                    "replication",
+                    options.replicationMin() < 0
+                            ? "every peer"
+                            : options.replicationMin() + " to " + options.replicationMax());
+            values.put(
+                    "expire-at",
+                    end == null || end.getEpochSecond() <= 0
+                            ? ""
+                            : end.truncatedTo(ChronoUnit.SECONDS).toString());
+            values.put("origins", joined(options.origins()));
+            values.values().removeIf(String::isEmpty);
+            String rule = PlacementRules.METADATA_PREFIX;
+            options.metadata()
+                    .forEach((key, value) ->
+                            values.put(key.startsWith(rule) ? key.substring(rule.length()) : "meta-" + key, value));
+            return values;
+        }
+
+        private static String joined(List<?> items) {
+            return items.stream().map(Object::toString).collect(Collectors.joining(","));
+        }
+    }
 }

@@ -23,10 +23,9 @@ public final class Replication {
 
     /** Replaces 0 by the defaults and checks the result; see {@link ClusterSettings#withDefaults}. */
     public static PinOptions withDefaults(PinOptions options, int defaultMin, int defaultMax) {
-        int min = options.replicationMin() == 0 ? defaultMin : options.replicationMin();
-        int max = options.replicationMax() == 0 ? defaultMax : options.replicationMax();
-        check(min, max);
-        return options.toBuilder().replication(min, max).build();
+        PinOptions complete = options.withFallbackReplication(defaultMin, defaultMax);
+        check(complete.replicationMin(), complete.replicationMax());
+        return complete;
     }
 
     /** Refuses pairs that make no sense, with the reference's texts. */

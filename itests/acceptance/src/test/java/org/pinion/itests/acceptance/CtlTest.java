@@ -52,10 +52,16 @@ class CtlTest {
     private static final List<String> RUNS = List.of(
             "id|peer",
             "version|1.1.6",
+            "login --name lab|needs no credentials",
+            "contexts ls|lab",
+            "contexts use lab|lab",
+            "logout|lab",
+            "contexts rm lab|Removed",
             "peers ls --sort name|peer",
             "peers rm PEER|cannot remove peers",
             "add -Q FILE|Qm",
             "pin add --wait --wait-timeout 1m CID|PINNED",
+            "pin set --name renamed CID|renamed",
             "ls CID|CID",
             "cat bafkqaatine|hi",
             "get -o FILE.copy CID|saved",
@@ -137,6 +143,23 @@ class CtlTest {
                 .isEqualTo(id);
         assertThat(at(libp2p, "id").expectSuccess()).isEqualTo(id);
         assertThat(at("/ip4/127.0.0.1/tcp/1," + libp2p, "id").expectSuccess()).isEqualTo(id);
+    }
+
+    @Test
+    void addingAgainReportsTheReplacedOptionsUnlessItMerges() throws IOException {
+        String file = Files.writeString(folder.resolve("again.txt"), "again").toString();
+        String cid = peer.ctl("add", "-Q", "--rmin=1", "--name=again", "--metadata=a=1", "--require=peer=peer", file)
+                .expectSuccess()
+                .strip();
+        assertThat(peer.ctl("add", "-Q", "--merge", "--metadata=b=2", file))
+                .isEqualTo(new Program.Result(0, cid + "\n", ""));
+        peer.ctl("pin", "set", "--rmax=2", "--clear=metadata.a", "again").expectSuccess();
+
+        Program.Result plain = peer.ctl("add", "-Q", file);
+        assertThat(plain.expectSuccess()).isEqualTo(cid + "\n");
+        assertThat(plain.err())
+                .contains("name: again", "metadata: b=2", "replication: 1 to 2", "require: peer=")
+                .doesNotContain("a=1");
     }
 
     @Test

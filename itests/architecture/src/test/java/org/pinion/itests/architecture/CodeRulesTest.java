@@ -35,7 +35,8 @@ class CodeRulesTest {
     private static final String EVENT_LOOPS = "org.pinion.libp2p.host..";
 
     /** Classes of commands that only one program has; what both have stands in the catalogue once. */
-    private static final String OWN_COMMANDS = "(Commands|Completion|ConfigCommands|ContextCommands|EventsCommand|MemberCommand)";
+    private static final String OWN_COMMANDS =
+            "(Commands|Completion|ConfigCommands|ContextCommands|EventsCommand|MemberCommand)";
 
     private final JavaClasses code = Bundles.code();
 

@@ -21,6 +21,7 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,7 @@ import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.owner.OwnerId;
@@ -331,5 +333,34 @@ class SharedPinsTest extends OwnersFixture {
         long writes = a.pinWrites + b.pinWrites + c.pinWrites;
         cluster.run(Duration.ofMinutes(3));
         assertThat(a.pinWrites + b.pinWrites + c.pinWrites).isEqualTo(writes);
+    }
+
+    @Test
+    void aReplacementReportsOnlyTheCallersOwnOptions() {
+        a.as(ALICE).pin(pin(X, options -> options.name("hers")));
+        a.operator().pin(pin(X, options -> options.name("ours")));
+        assertThat(replaced(a.as(BOB))).isEmpty();
+        assertThat(replaced(a.as(BOB))).isEmpty();
+        assertThat(replaced(a.as(ALICE))).isEqualTo(Map.of("name", "hers"));
+        assertThat(replaced(a.operator())).isEqualTo(Map.of("name", "ours"));
+    }
+
+    private static Map<String, String> replaced(SimulatedClient client) {
+        return await(((PinReplacer) client.service(Pinset.class)).replace(pin(X)))
+                .replaced();
+    }
+
+    @Test
+    void anAdministratorsEditsKeepWorkingAfterOneThatOnlyTheOperatorCanMake() {
+        Pin before = a.as(ADMIN).pin(expiring(X, Duration.ofDays(1)));
+        PinMerger editor = a.as(ADMIN).service(PinMerger.class);
+        await(editor.edit(pin(X, options -> options.metadata(Map.of("pinion.note", "a"))), PinMerge.KEEP));
+        Pin after = await(editor.edit(
+                        pin(X, options -> options.name("report")), new PinMerge(Set.of("meta-pinion.note"), true)))
+                .pin();
+        assertThat(a.pin(X)).contains(after);
+        assertThat(after.options().name()).isEqualTo("report");
+        assertThat(after.options().expireAt()).isEqualTo(before.options().expireAt());
+        assertThat(after.options().metadata()).doesNotContainKey("pinion.note");
     }
 }

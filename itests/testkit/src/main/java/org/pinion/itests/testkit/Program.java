@@ -103,7 +103,13 @@ public final class Program {
                         .redirectOutput(out.toFile())
                         .redirectError(err.toFile());
                 // A login must not affect other tests.
-                builder.environment().put("PINION_CONTEXTS", workingFolder.toAbsolutePath().resolve("contexts.json").toString());
+                builder.environment()
+                        .put(
+                                "PINION_CONTEXTS",
+                                workingFolder
+                                        .toAbsolutePath()
+                                        .resolve("contexts.json")
+                                        .toString());
                 builder.environment().putAll(environment);
                 Process process = builder.start();
                 try (var stdin = process.getOutputStream()) {

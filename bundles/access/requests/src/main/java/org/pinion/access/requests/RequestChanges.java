@@ -133,7 +133,10 @@ final class RequestChanges {
                     "");
             Quota quota = quotas.of(caller.user());
             Request admitted = admit(request, quota, old);
-            return new PinMerger.Result(admitted.ownForm(write(admitted, quota, wish, old, old)), !own.isEmpty());
+            Pin written = admitted.ownForm(write(admitted, quota, wish, old, old));
+            return last == null || wish.merge() != null || last.pin().isExpired(clock.instant())
+                    ? new PinMerger.Result(written, !own.isEmpty())
+                    : PinMerger.Result.replacing(written, last.pin(), written);
         });
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
@@ -36,11 +37,13 @@ import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.MergingAdder;
+import org.pinion.spi.adder.ReplacingAdder;
 import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.part.Parts;
 
 /** Adds content for one user: its bytes count against the quota as they arrive, and each root becomes a request. */
-final class UserAdder implements Adder, MergingAdder {
+final class UserAdder implements Adder, MergingAdder, ReplacingAdder {
     /** After this many blocks an upload reads the quota and the usage again. */
     private static final int BLOCKS_PER_LOOKUP = 64;
 
@@ -59,19 +62,38 @@ final class UserAdder implements Adder, MergingAdder {
 
     @Override
     public Cid add(AddSource source, AddParams params, AddOutput output) throws IOException {
-        return add(source, params, output, new Upload(null, cid -> {}));
+        return replacing(result -> {}).add(source, params, output);
+    }
+
+    @Override
+    public Adder replacing(Consumer<PinMerger.Result> pinned) {
+        return adder(null, pinned, parts -> {
+            Adder plain = parts.of(Adder.class).get();
+            return plain instanceof ReplacingAdder reporting ? reporting.replacing(pinned) : plain;
+        });
     }
 
     @Override
     public Adder merging(PinMerge merge, Consumer<Cid> alreadyPinned) {
         PinMerge recursive = new PinMerge(merge.cleared(), false);
-        return (source, params, output) -> add(source, params, output, new Upload(recursive, alreadyPinned));
+        Consumer<PinMerger.Result> pinned = result -> {
+            if (result.alreadyPinned()) {
+                alreadyPinned.accept(result.pin().cid());
+            }
+        };
+        return adder(
+                recursive, pinned, parts -> parts.of(MergingAdder.class).get().merging(recursive, alreadyPinned));
+    }
+
+    /** A manager adds as the operator with options that a request cannot have. */
+    private Adder adder(@Nullable PinMerge merge, Consumer<PinMerger.Result> pinned, Function<Parts, Adder> operators) {
+        return (source, params, output) ->
+                caller.role().includes(Role.MANAGE) && UserPinset.hasReservedMetadata(params.pin())
+                        ? operators.apply(sources.services().parts()).add(source, params, output)
+                        : add(source, params, output, new Upload(merge, pinned));
     }
 
     private Cid add(AddSource source, AddParams params, AddOutput output, Upload upload) throws IOException {
-        if (caller.role().includes(Role.MANAGE) && UserPinset.hasReservedMetadata(params.pin())) {
-            return upload.operatorsAdder().add(source, params, output);
-        }
         RequestChanges.checkAllowed(caller, params.pin());
         if (params.noPin()) {
             RequestChanges.require(caller, Role.ADMIN, "add content without pinning it");
@@ -89,23 +111,16 @@ final class UserAdder implements Adder, MergingAdder {
 
     private final class Upload implements AddTarget {
         private final @Nullable PinMerge merge;
-        private final Consumer<Cid> alreadyPinned;
+        private final Consumer<PinMerger.Result> pinned;
         private final List<Pin> parts = new ArrayList<>();
         private Quota quota = Quota.NONE;
         private long storedBytes;
         private long blocks;
         private long counted;
 
-        Upload(@Nullable PinMerge merge, Consumer<Cid> alreadyPinned) {
+        Upload(@Nullable PinMerge merge, Consumer<PinMerger.Result> pinned) {
             this.merge = merge;
-            this.alreadyPinned = alreadyPinned;
-        }
-
-        Adder operatorsAdder() {
-            Parts services = sources.services().parts();
-            return merge == null
-                    ? services.of(Adder.class).get()
-                    : services.of(MergingAdder.class).get().merging(merge, alreadyPinned);
+            this.pinned = pinned;
         }
 
         @Override
@@ -126,11 +141,8 @@ final class UserAdder implements Adder, MergingAdder {
                 return;
             }
             stopCounting(); // the request counts the bytes from here on
-            if (sources.changes()
-                    .pin(caller, new RequestChanges.Wish(pin, merge, bytes, List.copyOf(parts)))
-                    .alreadyPinned()) {
-                alreadyPinned.accept(pin.cid());
-            }
+            pinned.accept(
+                    sources.changes().pin(caller, new RequestChanges.Wish(pin, merge, bytes, List.copyOf(parts))));
             parts.clear();
             if (bytes < 0) {
                 awaitAdmission(pin.cid());

@@ -14,7 +14,9 @@
 package org.pinion.access.requests;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -27,12 +29,14 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.PinQuery;
 
 /** The pin set for one user. */
-final class UserPinset implements Pinset, PinMerger {
+final class UserPinset implements Pinset, PinMerger, PinReplacer {
     private final UserView.Sources sources;
     private final RequestServices services;
     private final RequestChanges changes;
@@ -53,6 +57,16 @@ final class UserPinset implements Pinset, PinMerger {
     }
 
     @Override
+    public CompletionStage<Result> replace(Pin pin) {
+        return change(pin, null);
+    }
+
+    @Override
+    public CompletionStage<Result> replacePath(String path, PinOptions options) {
+        return resolved(path, cid -> replace(Pin.of(cid, options)));
+    }
+
+    @Override
     public CompletionStage<Result> merge(Pin pin, PinMerge merge) {
         return change(pin, merge);
     }
@@ -60,8 +74,9 @@ final class UserPinset implements Pinset, PinMerger {
     @Override
     public CompletionStage<Result> edit(Pin pin, PinMerge merge) {
         return changes.<CompletionStage<Result>>start(() -> {
-                    if (own.request(pin.cid()) != null) {
-                        return merge(pin, merge);
+                    Request request = own.request(pin.cid());
+                    if (request != null) {
+                        return editOwn(request, pin, merge);
                     }
                     if (!caller.role().includes(Role.MANAGE)) {
                         throw OwnPins.notPinned();
@@ -71,15 +86,46 @@ final class UserPinset implements Pinset, PinMerger {
                 .thenCompose(result -> result);
     }
 
+    /** Placement rules belong to the operator's pin, whose name is also the one shown. A manager's edit therefore changes both. */
+    private CompletionStage<Result> editOwn(Request request, Pin pin, PinMerge merge) {
+        Pin complete = Pin.of(
+                pin.cid(),
+                merge.apply(pin.options(), request.pin().options()).toBuilder()
+                        .pinUpdate(null)
+                        .build());
+        // A merge does not start from a request of the pinning service.
+        Pin given = request.kind() == Request.Kind.PIN ? pin : complete;
+        Pin stored = services.pins().stored(pin.cid());
+        boolean hasOperator = stored != null && OwnerMarks.of(stored).operators() != null;
+        if (!caller.role().includes(Role.MANAGE) || !(hasOperator || hasReservedMetadata(pin.options()))) {
+            return merge(given, merge);
+        }
+        Map<String, String> metadata = new TreeMap<>(given.options().metadata());
+        metadata.keySet().removeIf(key -> key.startsWith(RequestChanges.RESERVED));
+        Pin requested =
+                given.withOptions(given.options().toBuilder().metadata(metadata).build());
+        return sources.merger()
+                .get()
+                .merge(hasOperator ? pin : complete, merge)
+                .thenCompose(shared -> changes.start(() -> {
+                    changes.pin(caller, new RequestChanges.Wish(requested, merge));
+                    return new Result(get(pin.cid()).orElse(shared.pin()), true);
+                }));
+    }
+
     private CompletionStage<Result> change(Pin pin, @Nullable PinMerge merge) {
         return changes.<CompletionStage<Result>>start(() -> {
                     if (!actsAsOperator(pin)) {
                         return CompletableFuture.completedFuture(
                                 changes.pin(caller, new RequestChanges.Wish(updated(pin), merge)));
                     }
-                    return merge == null
-                            ? sources.pinset().get().pin(pin).thenApply(written -> new Result(written, false))
-                            : sources.merger().get().merge(pin, merge);
+                    if (merge != null) {
+                        return sources.merger().get().merge(pin, merge);
+                    }
+                    Pinset shared = sources.pinset().get();
+                    return shared instanceof PinReplacer replacer
+                            ? replacer.replace(pin)
+                            : shared.pin(pin).thenApply(written -> new Result(written, false));
                 })
                 .thenCompose(result -> result);
     }

@@ -22,6 +22,7 @@ import static org.pinion.spi.endpoint.Parameter.query;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -37,6 +38,7 @@ import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.MergingAdder;
 import org.pinion.spi.adder.PartSource;
+import org.pinion.spi.adder.ReplacingAdder;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
@@ -155,6 +157,9 @@ final class AddRoutes {
         private final @Nullable PinMerge merge;
         private @Nullable Cid alreadyPinned;
 
+        /** Of the last root, which is pinned just before the last line is written. */
+        private Map<String, String> replaced = Map.of();
+
         AddRequest(Exchange exchange, AddParams params, @Nullable PinMerge merge) {
             this.exchange = exchange;
             this.params = params;
@@ -165,6 +170,11 @@ final class AddRoutes {
             Adder chosen = merge == null
                     ? adder.get(exchange.caller())
                     : mergingAdder.get(exchange.caller()).merging(merge, this::found);
+            if (MergeParameters.wantsReport(exchange.request())
+                    && merge == null
+                    && chosen instanceof ReplacingAdder reporting) {
+                chosen = reporting.replacing(result -> replaced = result.replaced());
+            }
             exchange.auditTarget(chosen.add(source, params, output).toString());
         }
 
@@ -177,7 +187,7 @@ final class AddRoutes {
 
         void write(JsonBuffer out, AddOutput.Added added) {
             boolean wasPinned = alreadyPinned != null && Objects.equals(alreadyPinned, added.cid());
-            out.value(json -> out.records().added(json, added, wasPinned));
+            out.value(json -> out.records().added(json, added, wasPinned, replaced));
         }
     }
 

@@ -24,7 +24,7 @@ import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
 
-/** The parameters {@code merge} and {@code clear} of the routes that pin. */
+/** The parameters that concern an existing pin, in the routes that pin. */
 final class MergeParameters {
     /** The response header that says that a merge found the CID in the pin set. */
     static final String ALREADY_PINNED = "X-Pinion-Already-Pinned";
@@ -38,7 +38,11 @@ final class MergeParameters {
                     "clear",
                     ApiSchema.STRING,
                     "With merge, the options to remove, separated by commas: name, expire-at, replication, origins,"
-                            + " meta, meta-KEY, require, exclude, spread (Pinion)"));
+                            + " meta, meta-KEY, require, exclude, spread (Pinion)"),
+            Parameter.query(
+                    "report",
+                    ApiSchema.BOOLEAN,
+                    "Without merge, returns the former values of the caller's replaced options in the field replaced (Pinion)"));
 
     static final Parameter EDIT = Parameter.query(
             "edit",
@@ -46,6 +50,10 @@ final class MergeParameters {
             "As merge, but the pin must exist, and the caller does not become one of its owners (Pinion)");
 
     private MergeParameters() {}
+
+    static boolean wantsReport(Exchange.Request request) {
+        return PinParameters.bool(request, "report", false);
+    }
 
     static boolean isEdit(Exchange.Request request) {
         return PinParameters.bool(request, "edit", false);

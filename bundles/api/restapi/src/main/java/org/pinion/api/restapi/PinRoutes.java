@@ -15,6 +15,7 @@ package org.pinion.api.restapi;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -35,6 +36,7 @@ import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -254,6 +256,16 @@ final class PinRoutes implements AutoCloseable {
                             ? edit(exchange.caller(), pin, merge)
                             : merger.call(exchange.caller(), pins -> pins.merge(pin, merge)));
         }
+        if (MergeParameters.wantsReport(exchange.request())) {
+            Pin pin = Pin.of(cid, options);
+            return reported(
+                    exchange,
+                    pinset.call(
+                            exchange.caller(),
+                            pins -> pins instanceof PinReplacer replacer
+                                    ? replacer.replace(pin)
+                                    : unreported(pins.pin(pin))));
+        }
         return Replies.later(
                 exchange,
                 pinset.call(exchange.caller(), pins -> pins.pin(Pin.of(cid, options))),
@@ -278,12 +290,24 @@ final class PinRoutes implements AutoCloseable {
             return merged(
                     exchange, merger.call(exchange.caller(), pins -> pins.mergePath(path.toString(), options, merge)));
         }
-        CompletionStage<Pin> pin = change(
+        boolean wantsReport = MergeParameters.wantsReport(exchange.request());
+        return reported(exchange, change(exchange, pins -> {
+            Optional<Pin> bare = path.bareCid().map(cid -> Pin.of(cid, options));
+            return wantsReport && pins instanceof PinReplacer replacer
+                    ? bare.map(replacer::replace).orElseGet(() -> replacer.replacePath(path.toString(), options))
+                    : unreported(bare.map(pins::pin).orElseGet(() -> pins.pinPath(path.toString(), options)));
+        }));
+    }
+
+    private static CompletionStage<PinMerger.Result> unreported(CompletionStage<Pin> written) {
+        return written.thenApply(pin -> new PinMerger.Result(pin, false));
+    }
+
+    private static CompletionStage<Void> reported(Exchange exchange, CompletionStage<PinMerger.Result> written) {
+        return Replies.later(
                 exchange,
-                pins -> path.bareCid()
-                        .map(cid -> pins.pin(Pin.of(cid, options)))
-                        .orElseGet(() -> pins.pinPath(path.toString(), options)));
-        return Replies.later(exchange, pin, (out, value) -> JsonRecords.pin(out, value, true));
+                written,
+                (out, result) -> out.value(json -> out.pins().submittedPin(json, result.pin(), result.replaced())));
     }
 
     private CompletionStage<Void> unpin(Exchange exchange) {
@@ -300,7 +324,7 @@ final class PinRoutes implements AutoCloseable {
     }
 
     /** One change, for which the client and this thread wait. */
-    private CompletionStage<Pin> change(Exchange exchange, Function<Pinset, CompletionStage<Pin>> made) {
+    private <T> CompletionStage<T> change(Exchange exchange, Function<Pinset, CompletionStage<T>> made) {
         return CallerWaits.during(() -> pinset.call(exchange.caller(), made));
     }
 

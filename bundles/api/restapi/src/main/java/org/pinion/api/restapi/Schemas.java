@@ -58,6 +58,10 @@ final class Schemas {
                     STRING.describedAs("public, relayed or private, and the address; omitted if unknown"))
             .named("ID");
     static final ApiSchema PEER_ADD = OBJECT.field("peer_id", PEER_ID).named("PeerAdd");
+    private static final ApiSchema REPLACED = mapOf(STRING)
+            .describedAs("With report=true: the former values of the replaced options")
+            .named("ReplacedOptions");
+
     static final ApiSchema PIN = OBJECT.field("replication_factor_min", INTEGER)
             .field("replication_factor_max", INTEGER)
             .field("name", STRING)
@@ -77,6 +81,7 @@ final class Schemas {
             .optionalField(
                     "size", INTEGER.orNull().describedAs("With size=true: the bytes of one copy; null if unknown"))
             .optionalField("size_estimated", BOOLEAN)
+            .optionalField("replaced", REPLACED)
             .named("Pin");
     static final ApiSchema STATUS = choice(
                     "undefined",
@@ -123,6 +128,7 @@ final class Schemas {
             .optionalField("size", INTEGER)
             .optionalField("allocations", arrayOf(PEER_ID))
             .optionalField("already_pinned", BOOLEAN)
+            .optionalField("replaced", REPLACED)
             .named("AddedOutput");
     static final ApiSchema METRIC = OBJECT.field("name", STRING)
             .field("peer", PEER_ID)

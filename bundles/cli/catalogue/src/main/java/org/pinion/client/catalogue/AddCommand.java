@@ -19,6 +19,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.Download;
@@ -34,6 +35,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddOutput.Added;
 import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.cluster.PinMerge;
 
 /** {@code add}: sends files while it prints what was added. */
 final class AddCommand {
@@ -45,7 +47,8 @@ final class AddCommand {
             With --format car, a CAR file with a single root is imported, and the options about blocks have no effect.
             With --local, the command waits only for the contacted peer, which is faster; the others fetch what they lack \
             when they pin.
-            A replication factor of -1 means every peer, and 0 means the cluster's default.
+            A replication factor of -1 means every peer, and 0 means the cluster's default. Adding content again \
+            replaces the options of its pin, unless --merge is given.
             """;
 
     private final CommandRun call;
@@ -74,8 +77,8 @@ final class AddCommand {
         options.add(Option.flag("print the output at the end instead of streaming it", "no-stream"));
         options.add(Option.flag("show progress even if the output is not a terminal", "progress", "p"));
         options.add(Option.flag("wait only for the contacted peer to store the blocks", "local"));
-        options.addAll(PinFlags.description("comma-separated peers to allocate first"));
-        options.addAll(PinFlags.replication());
+        options.addAll(PinFlags.common());
+        options.add(PinEdits.MERGE);
         options.addAll(AddFlags.blocks());
         options.add(Option.flag("inline small blocks into their CIDs", "inline"));
         options.add(Option.number("32", "largest block to inline, in bytes", "inline-limit"));
@@ -112,7 +115,11 @@ final class AddCommand {
             boolean shown = call.flag("progress") || (around.shown() && !quiet && !quieter);
             long total = shown ? FileSource.totalBytes(paths, params.hidden()) : -1;
             progress = shown ? new UploadProgress(around.progress(), source::bytesRead, total, System::nanoTime) : null;
-            send(source, params);
+            Map<String, String> replaced = send(source, params);
+            Cid pinned = lastContent == null ? null : lastContent.cid();
+            if (pinned != null) {
+                PinEdits.warn(call, pinned, replaced);
+            }
         }
         Added root = last;
         if (call.flag("wait") && !params.noPin() && root != null && root.cid() != null) {
@@ -129,11 +136,13 @@ final class AddCommand {
         }
     }
 
-    private void send(FileSource source, AddParams params) throws IOException {
+    /** Returns the replaced options. */
+    private Map<String, String> send(FileSource source, AddParams params) throws IOException {
         boolean complete = false;
         try {
-            call.adder().add(new ObservedSource(source, this::tick), params, this::added);
+            Map<String, String> replaced = upload(new ObservedSource(source, this::tick), params);
             complete = true;
+            return replaced;
         } catch (DownloadException e) {
             // as the reference: a source on the network counts as a failed call
             throw new ApiException(String.valueOf(e.getMessage()), e);
@@ -146,6 +155,18 @@ final class AddCommand {
                 finish();
             }
         }
+    }
+
+    private Map<String, String> upload(ObservedSource source, AddParams params) throws IOException {
+        if (call.flag("merge")) {
+            ClientRun run = PinEdits.client(call);
+            run.client().pinEdits().addMerging(source, params, PinMerge.KEEP, run.sender(), this::added);
+        } else if (call instanceof ClientRun run) {
+            return run.client().pinEdits().addReplacing(source, params, run.sender(), this::added);
+        } else {
+            call.adder().add(source, params, this::added);
+        }
+        return Map.of();
     }
 
     private void tick() {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import org.pinion.client.PinEditCalls;
 import org.pinion.client.TableRows;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
@@ -35,6 +36,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.Sized;
+import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.SearchText;
@@ -47,14 +49,13 @@ final class PinCommands {
     private PinCommands() {}
 
     static List<Command<CommandRun>> all() {
-        return List.of(add(), remove(), update(), list());
+        return List.of(add(), PinEdits.set(), remove(), update(), list());
     }
 
     private static Command<CommandRun> add() {
-        List<Option> options = new ArrayList<>();
-        options.add(Option.number("0", "set both replication factors, unless 0", "replication", "r"));
-        options.addAll(PinFlags.replication());
-        options.addAll(PinFlags.description("comma-separated peers to allocate first"));
+        List<Option> options = new ArrayList<>(PinFlags.common("r"));
+        options.add(PinEdits.MERGE);
+        options.add(Option.flag("print CIDs only", "quiet", "q"));
         options.add(Option.text("recursive", "pin mode: recursive or direct", "mode")
                 .such(List.of("direct", "recursive")));
         options.addAll(AwaitedStatus.options());
@@ -68,7 +69,8 @@ final class PinCommands {
                 A path that begins with /ipfs/, /ipns/ or /ipld/ is resolved first. If any argument is malformed, \
                 nothing is pinned. The status is printed one second later.
                 A replication factor of -1 means every peer, and 0 means the cluster's default. Peers in --allocations \
-                are allocated first, within the replication factors.
+                are allocated first, within the replication factors. Pinning a CID again replaces its options, unless \
+                --merge is given.
 
                 --file pins a list: CIDs, paths or URLs, the output of ipfs pin ls, CSV or JSON. The other options \
                 are defaults for its lines, and an existing pin keeps what neither gives. Bad lines are reported by \
@@ -87,22 +89,31 @@ final class PinCommands {
     private static void add(CommandRun call) throws IOException {
         boolean hasList = PinListFile.isGiven(call);
         List<ResolvedContent> paths = hasList ? List.of() : paths(call);
-        PinOptions.Builder options = PinFlags.read(call, text -> call.peer(text, "decoding allocations"))
-                .mode(PinMode.ofText(call.option("mode")));
-        int both = call.number("replication");
-        if (both != 0) {
-            options.replication(both, both);
-        }
-        PinOptions wishes = options.build();
+        PinOptions wishes = PinFlags.read(call, text -> call.peer(text, "decoding allocations"))
+                .mode(PinMode.ofText(call.option("mode")))
+                .build();
         if (hasList) {
             PinListFile.pin(call, wishes);
         } else {
-            each(
-                    call,
-                    paths,
-                    content -> call.pins().pin(content.path(), keepingName(call, content, wishes)),
-                    TrackerStatus.PINNED);
+            each(call, paths, pinning(call, wishes), TrackerStatus.PINNED);
         }
+    }
+
+    private static Function<ResolvedContent, Pin> pinning(CommandRun call, PinOptions options) {
+        if (!call.flag("merge")) {
+            return content -> replace(call, content.path(), keepingName(call, content, options));
+        }
+        PinEditCalls edits = PinEdits.client(call).client().pinEdits();
+        return content -> edits.merge(content.path(), options, new PinMerge(Set.of(), !call.given("mode")));
+    }
+
+    private static Pin replace(CommandRun call, String path, PinOptions options) {
+        if (!(call instanceof ClientRun run)) {
+            return call.pins().pin(path, options);
+        }
+        PinEditCalls.Replacement result = run.client().pinEdits().replace(path, options);
+        PinEdits.warn(call, result.pin().cid(), result.replaced());
+        return result.pin();
     }
 
     /** Pinning again replaces all options, which would remove the name by which the pin was just found. */
@@ -321,6 +332,10 @@ final class PinCommands {
 
     /** Prints a pin that was changed, which as JSON lacks what only a stored one has. */
     static void print(CommandRun call, Pin pin, boolean submitted) {
+        if (call.flag("quiet") && !call.encoding().isJson()) {
+            call.print(pin.cid() + "\n");
+            return;
+        }
         boolean special = submitted && call.encoding() == Encoding.JSON;
         call.print(special ? call.json().submitted(pin) : listing(call).form(call, pin));
     }

@@ -41,7 +41,7 @@ final class StatusWait {
                 last = until(call, pin.cid(), new AwaitedStatus(target, limit), started, rested);
                 rested = true;
             }
-            if (call.flag("no-status")) {
+            if (call.flag("no-status") || call.flag("quiet")) {
                 PinCommands.print(call, pin, pinned);
                 continue;
             }
