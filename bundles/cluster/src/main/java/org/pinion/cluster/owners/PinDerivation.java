@@ -90,6 +90,10 @@ public final class PinDerivation {
                 wishes.add(owner.terms());
             }
         }
+        if (operators == null) {
+            // Nobody lifts the placement rules of a name by publishing the same content.
+            wishes.sort(Comparator.comparing(wish -> !hasRules(wish)));
+        }
         return wishes;
     }
 

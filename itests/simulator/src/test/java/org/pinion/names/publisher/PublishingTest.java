@@ -270,8 +270,14 @@ class PublishingTest extends NamesFixture {
                         "ttl is soon",
                         "wait-timeout=0s",
                         "from 1s to",
-                        "replication-min=2",
-                        "give both")
+                        "replication-min=-2",
+                        "correct replication-min",
+                        "metadata=pinion.owners=x",
+                        "must be KEY=VALUE",
+                        "require=peer=a",
+                        "pinned everywhere",
+                        "clear=name",
+                        "parameter clear invalid")
                 .forEach((parameter, error) -> assertThatThrownBy(() -> first.publish("one", parameter))
                         .hasMessageContaining(error));
         assertThatThrownBy(() -> first.call("NameRemove", "name=blog")).hasMessageContaining("does not publish blog");
@@ -284,5 +290,18 @@ class PublishingTest extends NamesFixture {
         Object path = first.publish("one").get("path");
         putRecord("names", "blog version x", new byte[] {1, 2});
         assertLiveEverywhere("one", path);
+    }
+
+    @Test
+    void aNameRemembersMetadataAndASingleReplicationFactor() {
+        first.publish("one", "replication-min=2", "metadata=team=web");
+        second.publish("two");
+        third.publish("three", "clear=meta-team");
+        assertThat(settledPins().get(cid("two")).options().metadata()).containsEntry("team", "web");
+        assertThat(settledPins().get(cid("three")).options().metadata()).doesNotContainKey("team");
+        assertThat(settledPins().get(cid("three")).allocations()).hasSize(2);
+
+        first.caller = new Caller(Caller.Kind.USER, "ci", Role.OWN, "token", Map.of(Caller.PUBLISH_NAME, "blog"));
+        assertThatThrownBy(() -> first.publish("four", "spread=region")).hasMessageContaining("needs the role manage");
     }
 }

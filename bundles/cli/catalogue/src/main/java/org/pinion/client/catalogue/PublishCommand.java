@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
@@ -29,7 +31,9 @@ import org.pinion.common.site.HiddenFiles;
 import org.pinion.ipld.dag.car.CarReader;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddOutput.Added;
+import org.pinion.spi.placement.PlacementRules;
 
 /** {@code publish}: uploads a folder without pinning it, and lets the name pin it and switch to it. */
 final class PublishCommand {
@@ -41,9 +45,12 @@ final class PublishCommand {
             files other than .well-known are left out and named. A .car file is imported.
 
             The first publish creates the name and its key. The options --keep, --ttl, --hidden, --include, \
-            --clean-urls, --not-found-page and the replication factors are remembered for later versions. \
+            --clean-urls, --not-found-page, metadata, placement rules and replication factors are remembered \
+            for later versions. Versions do not expire; --keep limits them. \
             Switch a flag off as in --clean-urls=false.
             """;
+
+    private static final List<String> REMEMBERED = List.of("metadata", "require", "exclude", "spread");
 
     private final CommandRun call;
 
@@ -53,11 +60,15 @@ final class PublishCommand {
 
     static Command<CommandRun> command() {
         List<Option> options = new ArrayList<>();
-        options.add(Option.text("", "the name to publish, such as blog; required", "name", "n"));
+        options.add(
+                Source.SITE.completing(Option.text("", "the name to publish, such as blog; required", "name", "n")));
         options.add(Option.number(
                 "0", "how many versions stay pinned; 0 means as before, at first the peer's default", "keep"));
         options.add(Option.text("", "how long resolvers and browsers may cache the name, for example 1m", "ttl"));
-        options.addAll(PinFlags.replication());
+        PinFlags.common().stream()
+                .filter(option -> !List.of("name", "expire-in").contains(option.name()))
+                .forEach(options::add);
+        options.add(PinEdits.clear(REMEMBERED));
         options.add(Option.flag("include hidden files, except those such as .git and .env", "hidden", "H"));
         options.add(Option.texts(
                 "include the hidden files of this name, such as .zarray; none clears the list", "include"));
@@ -67,6 +78,7 @@ final class PublishCommand {
         options.add(Option.choice(
                 List.of("unixfs", "car"), "input format: unixfs or car; by default car for a .car file", "format"));
         options.add(Option.text("", "publish the pin or site of this name instead of a path", "from"));
+        options.add(Option.flag("accepted as in add; publish always waits", "wait"));
         options.add(NameCalls.waitTimeout());
         options.add(Option.flag("print the /ipns/ path only", "quiet", "q"));
         return new Command<>(
@@ -90,8 +102,8 @@ final class PublishCommand {
             throw call.wrong("", "publish needs --name, and one of a path, a CID and --from");
         }
         NameCalls name = new NameCalls(call, call.option("name"));
-        StringBuilder query = new StringBuilder();
-        for (String option : List.of("keep", "ttl", "replication-min", "replication-max")) {
+        StringBuilder query = new StringBuilder(pinQuery());
+        for (String option : List.of("keep", "ttl")) {
             String value = call.option(option);
             if (!value.isEmpty() && (option.equals("ttl") || !value.equals("0"))) {
                 query.append(option).append('=').append(NameCalls.encode(value)).append('&');
@@ -120,6 +132,40 @@ final class PublishCommand {
             cid = cid(source);
         }
         name.awaitSwitch("/versions?" + query + "cid=" + cid);
+    }
+
+    /** The options that {@code add} and {@code pin add} have too. */
+    private String pinQuery() {
+        PinOptions pin = PinFlags.read(call, text -> call.peer(text, "decoding allocations"))
+                .build();
+        Set<String> cleared = PinEdits.cleared(call, REMEMBERED);
+        if (!pin.metadata().isEmpty() || !cleared.isEmpty()) {
+            PinEdits.client(call)
+                    .client()
+                    .pinEdits()
+                    .requireParameter("/names/{name}/versions", "metadata", "publish with metadata or placement rules");
+        }
+        StringBuilder query = new StringBuilder();
+        BiConsumer<String, Object> add =
+                (key, value) -> query.append(NameCalls.encode(key) + "=" + NameCalls.encode(value.toString()) + "&");
+        if (pin.replicationMin() != 0) {
+            add.accept("replication-min", pin.replicationMin());
+        }
+        if (pin.replicationMax() != 0) {
+            add.accept("replication-max", pin.replicationMax());
+        }
+        if (!cleared.isEmpty()) {
+            add.accept("clear", String.join(",", cleared));
+        }
+        pin.userAllocations().forEach(peer -> add.accept("holder", peer));
+        pin.metadata().forEach((key, value) -> {
+            if (key.startsWith(PlacementRules.METADATA_PREFIX)) {
+                add.accept(key.substring(PlacementRules.METADATA_PREFIX.length()), value);
+            } else {
+                add.accept("metadata", key + "=" + value);
+            }
+        });
+        return query.toString();
     }
 
     /** Takes no name: after a failed build, a pin or site that is named like the missing folder must not go live. */

@@ -171,6 +171,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                                 Parameter.query("cid", ApiSchema.CID, "The content")
                                         .asRequired())
                         .parameters(NameRequests.POLICY)
+                        .parameters(VersionMetadata.PARAMETERS)
                         .parameters(NameRequests.OPTIONS)
                         .parameters(
                                 Parameter.query("no-check", ApiSchema.BOOLEAN, "Switch without checking the site"),
@@ -245,7 +246,8 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
 
     private Cursor<PublishProgress> publish(EndpointCall call) {
         VersionHistory history = requests.writable(call);
-        PublishAttempt attempt = attempt(call, history, cid(call), requests.policy(call, history, call.text("ttl")));
+        PublishAttempt attempt =
+                attempt(call, history, cid(call), requests.policyWithMetadata(call, history, call.text("ttl")));
         List<PeerId> holders = call.texts("holder").stream().map(PeerId::parse).toList();
         NameOptions options = NameRequests.options(call, history.options());
         return start(

@@ -15,6 +15,7 @@ package org.pinion.names.publisher.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pinion.common.KeyedLock;
@@ -30,6 +31,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
@@ -75,6 +77,7 @@ public final class NameRequests {
     private final Supplier<NameSettings> settings;
     private final Part<PeerNames> members;
     private final Part<ClusterConfig> config;
+    private final VersionMetadata metadata;
 
     /** {@code store} fails while the records cannot be read. */
     public NameRequests(PeerId self, Supplier<NameStore> store, Supplier<NameSettings> settings, Parts parts) {
@@ -84,6 +87,7 @@ public final class NameRequests {
         this.settings = settings;
         members = parts.of(PeerNames.class);
         config = parts.of(ClusterConfig.class);
+        metadata = new VersionMetadata(parts);
     }
 
     private static ApiSchema factor() {
@@ -182,20 +186,19 @@ public final class NameRequests {
         VersionPolicy current = history.policy()
                 .filter(policy -> !history.isFollow() || history.isFollowed())
                 .orElseGet(() ->
-                        new VersionPolicy(settings.get().keep(), settings.get().ttl(), 0, 0));
-        int min = (int) call.integer("replication-min");
-        int max = (int) call.integer("replication-max");
-        boolean keepsReplication = min == 0 && max == 0;
+                        new VersionPolicy(settings.get().keep(), settings.get().ttl(), 0, 0, Map.of()));
+        PinOptions copies = copies(call, current);
         VersionPolicy policy = new VersionPolicy(
                 call.integer("keep") == 0 ? current.keep() : (int) call.integer("keep"),
                 ttl.isEmpty() ? current.ttl() : duration("ttl", ttl, Duration.ZERO, MAX_TTL),
-                keepsReplication ? current.replicationMin() : min,
-                keepsReplication ? current.replicationMax() : max);
+                copies.replicationMin(),
+                copies.replicationMax(),
+                current.metadata());
         try {
             replication(policy);
         } catch (ClusterException e) {
             throw new ClusterException(
-                    ErrorCode.BAD_REQUEST, e.getMessage() + "; give both replication-min and replication-max", e);
+                    ErrorCode.BAD_REQUEST, e.getMessage() + "; correct replication-min or replication-max", e);
         }
         Caller caller = call.exchange().caller();
         if (!caller.role().includes(Role.OWN)
@@ -204,6 +207,23 @@ public final class NameRequests {
             checkNotWeaker(policy, current, history.name());
         }
         return policy;
+    }
+
+    /** As {@link #policy}, for an endpoint with {@link VersionMetadata#PARAMETERS}. */
+    VersionPolicy policyWithMetadata(EndpointCall call, VersionHistory history, String ttl) {
+        return metadata.applyTo(policy(call, history, ttl), call);
+    }
+
+    /** A single factor is completed now, so that all peers derive the same pin from it. */
+    private PinOptions copies(EndpointCall call, VersionPolicy current) {
+        PinOptions copies = PinOptions.builder()
+                .replication((int) call.integer("replication-min"), (int) call.integer("replication-max"))
+                .build()
+                .withFallbackReplication(current.replicationMin(), current.replicationMax());
+        ClusterSettings defaults = config.get().settings();
+        return copies.equals(PinOptions.NONE)
+                ? copies
+                : copies.withFallbackReplication(defaults.replicationMin(), defaults.replicationMax());
     }
 
     /** The options of a request. Those that it leaves out stay as they are. */
@@ -233,11 +253,8 @@ public final class NameRequests {
     }
 
     private PinTerms replication(VersionPolicy policy) {
-        return PinTerms.of(config.get()
-                .settings()
-                .withDefaults(PinOptions.builder()
-                        .replication(policy.replicationMin(), policy.replicationMax())
-                        .build()));
+        return PinTerms.of(
+                config.get().settings().withDefaults(policy.pinOptions().build()));
     }
 
     static Duration duration(String parameter, String text, Duration min, Duration max) {

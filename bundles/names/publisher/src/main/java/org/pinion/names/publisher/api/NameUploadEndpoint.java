@@ -28,7 +28,6 @@ import org.pinion.names.publisher.store.VersionPolicy;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
@@ -89,6 +88,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
                 .callerScoped()
                 .parameters(NameRequests.NAME)
                 .parameters(NameRequests.POLICY)
+                .parameters(VersionMetadata.PARAMETERS)
                 .parameters(Parameter.query("car", ApiSchema.BOOLEAN, "Import the file as a CAR archive"))
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Documents.lines(NameUpload.class))
@@ -99,7 +99,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
         VersionHistory history = requests.writable(call);
         requests.checkLimits(call, history.name());
         boolean isUpdate = history.live().isPresent();
-        VersionPolicy policy = requests.policy(call, history, "");
+        VersionPolicy policy = requests.policyWithMetadata(call, history, "");
         Adder limited = quota.budget(history, NameRequests.owner(call), policy)
                 .map(budget -> meteredAdder.get().addingTo(new UploadMeter(budget)))
                 .orElseGet(adder::get);
@@ -130,9 +130,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
     private static AddParams params(VersionPolicy policy, boolean isUpdate, boolean isCar) {
         AddParams usual = AddParams.DEFAULT;
         return new AddParams(
-                PinOptions.builder()
-                        .replication(policy.replicationMin(), policy.replicationMax())
-                        .build(),
+                policy.pinOptions().build(),
                 isCar ? "car" : usual.format(),
                 usual.layout(),
                 usual.chunker(),

@@ -16,6 +16,7 @@ package org.pinion.names.publisher.pins;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pinion.common.Waits;
@@ -32,6 +33,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -93,6 +95,21 @@ public final class VersionPins {
         } catch (ClusterException e) {
             LOG.warn("the pin {} is adjusted to the new version of {} later: {}", version.cid(), name, e.getMessage());
         }
+    }
+
+    /** Empty unless the operator's pin of the same CID overrides the metadata of a version. */
+    public String metadataWarning(NameVersion version) {
+        Map<String, String> wanted = version.policy().metadata();
+        boolean isOverridden = !wanted.isEmpty()
+                && pinset.get()
+                        .get(version.cid())
+                        .map(pin -> OwnerMarks.of(pin).operators())
+                        .filter(own -> !own.options().metadata().entrySet().containsAll(wanted.entrySet()))
+                        .isPresent();
+        return isOverridden
+                ? "Warning: the metadata and placement rules of the operator's pin apply instead; \"pin set "
+                        + version.cid() + "\" changes them."
+                : "";
     }
 
     private Pin claim(OwnerId owner, Cid cid, List<PeerId> preferred) {

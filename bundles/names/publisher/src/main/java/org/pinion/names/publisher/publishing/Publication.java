@@ -126,7 +126,7 @@ public final class Publication implements Cursor<Publication.Progress> {
         ended = true;
         NameVersion version = publisher.switchTo(request.name, quota.attempt(), request.origin, request.options);
         pins.switched(request.name, version);
-        return new Progress(copies, Optional.of(version), warning);
+        return new Progress(copies, Optional.of(version), (warning + " " + pins.metadataWarning(version)).strip());
     }
 
     /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */

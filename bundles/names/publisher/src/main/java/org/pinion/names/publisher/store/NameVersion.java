@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -47,6 +48,9 @@ public record NameVersion(
         implements NameRow {
     /** The details are stored among the records: an earlier release that renews a version keeps those, and drops unknown fields. */
     private static final String DETAILS = "details";
+
+    /** For the same reason, a policy with metadata is stored there too. */
+    private static final String POLICY = "policy";
 
     /** Copies the map. */
     public NameVersion {
@@ -87,6 +91,7 @@ public record NameVersion(
     static NameVersion read(String id, Map<?, ?> row) {
         Map<String, byte[]> records = RowFields.map(row, "records", RowFields::bytes);
         byte[] details = records.remove(DETAILS);
+        byte[] policy = records.remove(POLICY);
         return new NameVersion(
                 id,
                 RowFields.cid(row),
@@ -96,7 +101,7 @@ public record NameVersion(
                 RowFields.text(row, "author"),
                 RowFields.textOrEmpty(row, "owner"),
                 RowFields.numberOrZero(row, "reserved"),
-                VersionPolicy.read(row),
+                VersionPolicy.read(policy != null && DagCbor.decode(policy) instanceof Map<?, ?> whole ? whole : row),
                 SourceSequences.read(row),
                 records,
                 details == null ? null : VersionDetails.decode(details));
@@ -109,6 +114,9 @@ public record NameVersion(
             stored.put(DETAILS, details.encode());
         }
         Map<String, Object> row = policy.newRow();
+        if (row.remove("metadata") != null) {
+            stored.put(POLICY, DagCbor.encode(policy.newRow()));
+        }
         row.putAll(Map.of("cid", cid.toString(), "sequence", sequence, "origin", origin, "time", time.toEpochMilli()));
         row.putAll(Map.of("author", author, "owner", owner, "source", source.byName(), "records", stored));
         row.put("reserved", reservedBytes);

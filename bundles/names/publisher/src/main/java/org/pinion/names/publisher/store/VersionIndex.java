@@ -81,10 +81,7 @@ public final class VersionIndex {
 
     private void own(VersionHistory history, Cid cid, OwnerId id, VersionPolicy given, String protection) {
         VersionPolicy policy = history.isFollow() ? history.policy().orElse(given) : given;
-        PinOptions terms = PinOptions.builder()
-                .name(history.name())
-                .replication(policy.replicationMin(), policy.replicationMax())
-                .build();
+        PinOptions terms = policy.pinOptions().name(history.name()).build();
         owners.computeIfAbsent(cid, none -> new ArrayList<>()).add(new PinOwner(id, history.name(), terms, protection));
     }
 

@@ -16,6 +16,7 @@ package org.pinion.names.publisher.store;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.pinion.spi.PinOptions;
 
 /**
  * How the versions of a name are kept.
@@ -24,8 +25,10 @@ import java.util.Map;
  * @param ttl how long resolvers may cache the name; unused for a follow
  * @param replicationMin as in a pin; 0 is the cluster's default
  * @param replicationMax as in a pin; 0 is the cluster's default
+ * @param metadata as in a pin, including its placement rules
  */
-public record VersionPolicy(int keep, Duration ttl, int replicationMin, int replicationMax) {
+public record VersionPolicy(
+        int keep, Duration ttl, int replicationMin, int replicationMax, Map<String, String> metadata) {
     /** The most versions that can stay pinned. */
     public static final int MAX_KEEP = 50;
 
@@ -34,6 +37,12 @@ public record VersionPolicy(int keep, Duration ttl, int replicationMin, int repl
         if (keep < 1 || keep > MAX_KEEP) {
             throw new IllegalArgumentException("keep is " + keep + "; it must be from 1 to " + MAX_KEEP);
         }
+        metadata = Map.copyOf(metadata);
+    }
+
+    /** The options that it gives to the pin of a version. */
+    public PinOptions.Builder pinOptions() {
+        return PinOptions.builder().replication(replicationMin, replicationMax).metadata(metadata);
     }
 
     static VersionPolicy read(Map<?, ?> row) {
@@ -41,13 +50,18 @@ public record VersionPolicy(int keep, Duration ttl, int replicationMin, int repl
                 (int) RowFields.number(row, "keep"),
                 Duration.ofMillis(RowFields.number(row, "ttl")),
                 (int) RowFields.number(row, "rmin"),
-                (int) RowFields.number(row, "rmax"));
+                (int) RowFields.number(row, "rmax"),
+                RowFields.map(row, "metadata", RowFields::text));
     }
 
     /** A new row with this policy, to which the caller adds its own fields. */
     Map<String, Object> newRow() {
-        return new HashMap<>(
+        Map<String, Object> row = new HashMap<>(
                 Map.of("keep", (long) keep, "ttl", ttl.toMillis(), "rmin", (long) replicationMin, "rmax", (long)
                         replicationMax));
+        if (!metadata.isEmpty()) {
+            row.put("metadata", metadata);
+        }
+        return row;
     }
 }
