@@ -56,7 +56,8 @@ record ApiAddress(Multiaddr multiaddr, String scheme) {
         if (text.contains("@") || text.contains("?") || text.contains("#")) {
             // The URL is not quoted, because these parts can hold a secret.
             throw CtlException.doing(
-                    doing, "it cannot have a user, a query or a fragment; give credentials with --token or --basic-auth");
+                    doing,
+                    "it cannot have a user, a query or a fragment; give credentials with --token or --basic-auth");
         }
         try {
             URI url = Urls.parse(text).normalize();
@@ -95,6 +96,7 @@ record ApiAddress(Multiaddr multiaddr, String scheme) {
             return multiaddr.toString();
         }
         String host = multiaddr.value("ip6").map(ip -> "[" + ip + "]").orElseGet(this::host);
-        return (https ? "https://" : "http://") + host + ":" + multiaddr.value("tcp").orElseThrow() + PathPrefix.of(multiaddr);
+        return (https ? "https://" : "http://") + host + ":"
+                + multiaddr.value("tcp").orElseThrow() + PathPrefix.of(multiaddr);
     }
 }

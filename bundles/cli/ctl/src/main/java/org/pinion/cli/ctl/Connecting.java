@@ -22,14 +22,12 @@ import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.pinion.cli.ctl.Contexts.Context;
-import org.pinion.client.command.Option;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.Libp2pTransport;
 import org.pinion.client.Proxies;
 import org.pinion.client.catalogue.Encoding;
+import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
-import org.pinion.client.http.NoProxy;
-import org.pinion.client.http.PathPrefix;
 import org.pinion.client.http.Urls;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.NetworkSecret;
@@ -37,9 +35,13 @@ import org.pinion.libp2p.api.NetworkSecret;
 /** Decides how to reach the API: by the global options, then the environment, then the current context, then the default. */
 final class Connecting {
     static final String CREATING = "creating API client";
-    static final Option HOST = Option.text("/ip4/127.0.0.1/tcp/9094",
-            "URL or multiaddress of the API, or a comma-separated list that is tried in order [$CLUSTER_HOST]", "host", "l");
-    static final Option CONTEXT = Option.text("", "use the host and token of this context; login creates one", "context");
+    static final Option HOST = Option.text(
+            "/ip4/127.0.0.1/tcp/9094",
+            "URL or multiaddress of the API, or a comma-separated list that is tried in order [$CLUSTER_HOST]",
+            "host",
+            "l");
+    static final Option CONTEXT =
+            Option.text("", "use the host and token of this context; login creates one", "context");
 
     private Connecting() {}
 
@@ -82,7 +84,9 @@ final class Connecting {
         if (!target.credentials.token().isEmpty()) {
             settings = settings.withToken(target.credentials.token());
         }
-        return target.hosts.stream().anyMatch(ApiAddress::isLibp2p) ? settings.withTransport(libp2p(global.value("secret"))) : settings;
+        return target.hosts.stream().anyMatch(ApiAddress::isLibp2p)
+                ? settings.withTransport(libp2p(global.value("secret")))
+                : settings;
     }
 
     /** Settings for the client of a command that does not use it. */
@@ -99,10 +103,15 @@ final class Connecting {
             return target(hosts, given, global);
         }
         Contexts contexts = new ContextFile(environment).read();
-        Optional<Context> context = namesContext ? Optional.of(contexts.require(global.value("context"))) : contexts.find(contexts.current());
+        Optional<Context> context = namesContext
+                ? Optional.of(contexts.require(global.value("context")))
+                : contexts.find(contexts.current());
         Target target;
         if (hosts.isEmpty()) {
-            target = target(List.of(ApiAddress.parse(context.map(Context::host).orElse(HOST.otherwise()), "host")), given, global);
+            target = target(
+                    List.of(ApiAddress.parse(context.map(Context::host).orElse(HOST.otherwise()), "host")),
+                    given,
+                    global);
         } else {
             target = target(hosts, given, global);
             // All addresses of a list get the same credentials, so a list gets no stored ones.
@@ -112,9 +121,13 @@ final class Connecting {
             String host = target.host();
             context = namesContext ? context.filter(named -> named.host().equals(host)) : contexts.forHost(host);
         }
-        Credentials credentials = given.isGiven() || context.isEmpty() || context.get().token().isEmpty()
-                ? given
-                : new Credentials(context.get().token(), "", "the context " + context.get().name());
+        Credentials credentials =
+                given.isGiven() || context.isEmpty() || context.get().token().isEmpty()
+                        ? given
+                        : new Credentials(
+                                context.get().token(),
+                                "",
+                                "the context " + context.get().name());
         return new Target(target.hosts, target.https, credentials, context);
     }
 
@@ -125,13 +138,16 @@ final class Connecting {
         for (ApiAddress host : hosts) {
             https |= host.scheme().equals("https");
             exposesSecret |= host.scheme().isEmpty()
-                    && (!credentials.password().isEmpty() || (!credentials.token().isEmpty() && !host.isOnThisMachine()));
+                    && (!credentials.password().isEmpty()
+                            || (!credentials.token().isEmpty() && !host.isOnThisMachine()));
         }
         https |= exposesSecret && !global.flag("force-http");
         for (ApiAddress host : hosts) {
             if (host.scheme().equals("http") && (https || hosts.stream().anyMatch(ApiAddress::namesTls))) {
-                throw CtlException.doing(CREATING,
-                        host.canonical(false) + " has no TLS, but --https or another address needs it; use one scheme for all");
+                throw CtlException.doing(
+                        CREATING,
+                        host.canonical(false)
+                                + " has no TLS, but --https or another address needs it; use one scheme for all");
             }
         }
         return new Target(hosts, https, credentials, Optional.empty());
@@ -161,12 +177,14 @@ final class Connecting {
         } catch (CtlException changedMeanwhile) {
             return String.valueOf(changedMeanwhile.getMessage());
         }
-        String cause = target.credentials.isGiven() ? "The API refused " + target.credentials + "." : "You are not signed in.";
+        String cause =
+                target.credentials.isGiven() ? "The API refused " + target.credentials + "." : "You are not signed in.";
         String step = target.hosts.size() > 1
                 ? "A list of hosts gets no stored token, so set CLUSTER_TOKEN."
-                : (target.credentials.source().startsWith("CLUSTER_") ? "Unset it, and sign in" : "Sign in")
-                        + " with: " + Ctl.NAME + " login " + target.host();
-        return cause + " " + step + "\nAn administrator creates a token with \"tokens create\"; a password goes into --basic-auth.";
+                : (target.credentials.source().startsWith("CLUSTER_") ? "Unset it, and sign in" : "Sign in") + " with: "
+                        + Ctl.NAME + " login " + target.host();
+        return cause + " " + step
+                + "\nAn administrator creates a token with \"tokens create\"; a password goes into --basic-auth.";
     }
 
     /** The URL of the API, without a slash at its end; empty unless it has a single address that a browser can open. */

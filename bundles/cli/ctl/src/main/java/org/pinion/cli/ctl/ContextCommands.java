@@ -13,20 +13,18 @@
  */
 package org.pinion.cli.ctl;
 
-import java.util.TreeMap;
-import org.pinion.client.catalogue.json.JsonRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.nio.charset.StandardCharsets;
+import java.util.TreeMap;
 import org.pinion.cli.ctl.Contexts.Context;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.catalogue.Source;
+import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.client.command.Option;
-import org.pinion.json.document.Documents;
 
 /** {@code login}, {@code logout} and {@code contexts}. */
 final class ContextCommands {
@@ -51,7 +49,8 @@ final class ContextCommands {
     /** The names for completion; none if the file is unusable. */
     static List<String> names(Map<String, String> environment) {
         try {
-            return new ContextFile(environment).read().all().stream().map(Context::name).toList();
+            return new ContextFile(environment)
+                    .read().all().stream().map(Context::name).toList();
         } catch (CtlException unusable) {
             return List.of();
         }
@@ -60,26 +59,51 @@ final class ContextCommands {
     static List<Command<ClientRun>> all() {
         List<Argument> context = List.of(Argument.one("context", Source.NONE));
         return List.of(
-                new Command<>("login", List.of(Argument.perhaps("URL", Source.NONE)),
-                        "Sign in to a cluster, and use it for later commands", ABOUT_LOGIN,
-                        List.of(Example.of("{} https://cluster.example:9094", "asks for a token and stores it"),
-                                Example.outside("cat token.txt | {} --with-token --name lab http://10.0.0.5:9094", "stores a token as the context lab")),
-                        List.of(Option.text("", "name of the context; by default USER@HOST:PORT", "name", "n"),
+                new Command<>(
+                        "login",
+                        List.of(Argument.perhaps("URL", Source.NONE)),
+                        "Sign in to a cluster, and use it for later commands",
+                        ABOUT_LOGIN,
+                        List.of(
+                                Example.of("{} https://cluster.example:9094", "asks for a token and stores it"),
+                                Example.outside(
+                                        "cat token.txt | {} --with-token --name lab http://10.0.0.5:9094",
+                                        "stores a token as the context lab")),
+                        List.of(
+                                Option.text("", "name of the context; by default USER@HOST:PORT", "name", "n"),
                                 Option.flag("read the token from standard input", "with-token")),
                         call -> new Login((HttpCall) call).run()),
-                new Command<>("logout", List.of(Argument.perhaps("context", Source.NONE)),
+                new Command<>(
+                        "logout",
+                        List.of(Argument.perhaps("context", Source.NONE)),
                         "Delete a stored token",
                         "The context keeps its address until \"contexts rm\" removes it. The token is not revoked.",
-                        List.of(Example.of("{}", "deletes the token of the current context")), List.of(),
+                        List.of(Example.of("{}", "deletes the token of the current context")),
+                        List.of(),
                         call -> logout((HttpCall) call)),
-                new Command<>("contexts ls", List.of(), "List the stored contexts", "",
-                        List.of(Example.of("{}", "lists the contexts, without their tokens")), List.of(),
+                new Command<>(
+                        "contexts ls",
+                        List.of(),
+                        "List the stored contexts",
+                        "",
+                        List.of(Example.of("{}", "lists the contexts, without their tokens")),
+                        List.of(),
                         call -> list((HttpCall) call)),
-                new Command<>("contexts use", context, "Make a context the current one", "For a single command, pass --context.",
-                        List.of(Example.of("{} lab", "sends later commands to that cluster")), List.of(),
+                new Command<>(
+                        "contexts use",
+                        context,
+                        "Make a context the current one",
+                        "For a single command, pass --context.",
+                        List.of(Example.of("{} lab", "sends later commands to that cluster")),
+                        List.of(),
                         call -> use((HttpCall) call)),
-                new Command<>("contexts rm", context, "Remove a context and its token", "",
-                        List.of(Example.of("{} lab", "removes that context")), List.of(),
+                new Command<>(
+                        "contexts rm",
+                        context,
+                        "Remove a context and its token",
+                        "",
+                        List.of(Example.of("{} lab", "removes that context")),
+                        List.of(),
                         call -> remove((HttpCall) call)));
     }
 
@@ -89,32 +113,56 @@ final class ContextCommands {
 
     private static void logout(HttpCall call) {
         String name = call.arguments().isEmpty() ? selected(call) : call.argument(0);
-        Context old = file(call).update(call::pause, contexts -> contexts.with(contexts.require(name).signedOut())).require(name);
-        report(call, name, (old.token().isEmpty() ? "No token is stored for " + old : "Deleted the token of " + old + " without revoking it")
-                + ".\n\"contexts rm " + name + "\" removes the address too.");
+        Context old = file(call)
+                .update(
+                        call::pause,
+                        contexts -> contexts.with(contexts.require(name).signedOut()))
+                .require(name);
+        report(
+                call,
+                name,
+                (old.token().isEmpty()
+                                ? "No token is stored for " + old
+                                : "Deleted the token of " + old + " without revoking it")
+                        + ".\n\"contexts rm " + name + "\" removes the address too.");
         warnOfVariables(call);
     }
 
     /** The context that other commands would use if no variable gave them credentials. */
     private static String selected(HttpCall call) {
-        Map<String, String> environment = Map.of(ContextFile.VARIABLE, file(call).location(),
-                "CLUSTER_HOST", call.surroundings().environment().getOrDefault("CLUSTER_HOST", ""));
-        return Connecting.target(call.global(), environment).context()
-                .orElseThrow(() -> call.wrong("signing out", "no context is in use; name one that \"contexts ls\" lists")).name();
+        Map<String, String> environment = Map.of(
+                ContextFile.VARIABLE,
+                file(call).location(),
+                "CLUSTER_HOST",
+                call.surroundings().environment().getOrDefault("CLUSTER_HOST", ""));
+        return Connecting.target(call.global(), environment)
+                .context()
+                .orElseThrow(
+                        () -> call.wrong("signing out", "no context is in use; name one that \"contexts ls\" lists"))
+                .name();
     }
 
     private static void use(HttpCall call) {
         String name = call.argument(0);
-        Context context = file(call).update(call::pause, contexts -> contexts.using(name)).require(name);
+        Context context =
+                file(call).update(call::pause, contexts -> contexts.using(name)).require(name);
         report(call, name, "Commands now use " + context + ".");
         warnOfVariables(call);
     }
 
     private static void remove(HttpCall call) {
         String name = call.argument(0);
-        Contexts before = file(call).update(call::pause, contexts -> contexts.without(contexts.require(name).name()));
-        report(call, name, "Removed " + before.require(name) + "."
-                + (before.current().equals(name) ? " Commands now use " + Connecting.HOST.otherwise() + "." : ""));
+        Contexts before = file(call)
+                .update(
+                        call::pause,
+                        contexts -> contexts.without(contexts.require(name).name()));
+        report(
+                call,
+                name,
+                "Removed " + before.require(name) + "."
+                        + (before.current().equals(name)
+                                ? " Commands now use " + Connecting.HOST.otherwise() + "."
+                                : ""));
     }
 
     private static void list(HttpCall call) {
@@ -124,9 +172,26 @@ final class ContextCommands {
             boolean current = context.name().equals(contexts.current());
             boolean hasToken = !context.token().isEmpty();
             if (call.encoding().isJson()) {
-                printJson(call, Map.of("name", context.name(), "host", context.host(), "user", context.user(), "has_token", hasToken, "current", current));
+                printJson(
+                        call,
+                        Map.of(
+                                "name",
+                                context.name(),
+                                "host",
+                                context.host(),
+                                "user",
+                                context.user(),
+                                "has_token",
+                                hasToken,
+                                "current",
+                                current));
             }
-            rows.add(List.of(context.name(), context.host(), context.user(), hasToken ? "stored" : "none", current ? "yes" : "no"));
+            rows.add(List.of(
+                    context.name(),
+                    context.host(),
+                    context.user(),
+                    hasToken ? "stored" : "none",
+                    current ? "yes" : "no"));
         }
         if (!call.encoding().isJson()) {
             call.table(List.of("NAME", "HOST", "USER", "TOKEN", "CURRENT"), rows);

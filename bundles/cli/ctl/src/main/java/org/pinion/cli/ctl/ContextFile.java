@@ -74,7 +74,9 @@ final class ContextFile {
                 checkOwner(file, view.readAttributes());
             }
             Contexts contexts = parse(Files.readAllBytes(file));
-            if (view != null && !PosixFilePermissions.toString(view.readAttributes().permissions()).endsWith("------")) {
+            if (view != null
+                    && !PosixFilePermissions.toString(view.readAttributes().permissions())
+                            .endsWith("------")) {
                 throw unusable("other users have access to it; check its content, and run: chmod 600 " + location);
             }
             return contexts;
@@ -102,13 +104,18 @@ final class ContextFile {
         } catch (IOException mayQuoteToken) {
             throw broken("it is not valid JSON");
         }
-        if (!JsonRows.text(document, "format").equals(FORMAT) || !(JsonRows.field(document, "contexts") instanceof List<?> rows)) {
+        if (!JsonRows.text(document, "format").equals(FORMAT)
+                || !(JsonRows.field(document, "contexts") instanceof List<?> rows)) {
             throw broken("it does not have the format " + FORMAT + ", so another program or a later release wrote it");
         }
         List<Context> all = new ArrayList<>();
         for (Object row : rows) {
-            Context context = new Context(JsonRows.text(row, "name"), JsonRows.text(row, "host"), JsonRows.text(row, "user"),
-                    JsonRows.text(row, "token"), !JsonRows.text(row, "certificate").equals("unchecked"));
+            Context context = new Context(
+                    JsonRows.text(row, "name"),
+                    JsonRows.text(row, "host"),
+                    JsonRows.text(row, "user"),
+                    JsonRows.text(row, "token"),
+                    !JsonRows.text(row, "certificate").equals("unchecked"));
             if (!isValid(context) || all.stream().anyMatch(other -> other.name().equals(context.name()))) {
                 throw broken("context number " + (all.size() + 1) + " has an invalid name, host or token");
             }
@@ -139,7 +146,8 @@ final class ContextFile {
         Path file = Path.of(location).toAbsolutePath();
         try {
             DurableFiles.createDirectories(Objects.requireNonNull(file.getParent()));
-            try (FileChannel lock = FileChannel.open(Path.of(location + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            try (FileChannel lock = FileChannel.open(
+                    Path.of(location + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 for (int attempt = 1; lock.tryLock() == null; attempt++) {
                     if (attempt == LOCK_ATTEMPTS) {
                         throw new IOException("another command is changing it; try again");
@@ -158,10 +166,20 @@ final class ContextFile {
 
     private static byte[] encode(Contexts contexts) {
         List<?> rows = contexts.all().stream()
-                .map(context -> new TreeMap<>(Map.of("name", context.name(), "host", context.host(), "user", context.user(),
-                        "token", context.token(), "certificate", context.checkCertificate() ? "checked" : "unchecked")))
+                .map(context -> new TreeMap<>(Map.of(
+                        "name",
+                        context.name(),
+                        "host",
+                        context.host(),
+                        "user",
+                        context.user(),
+                        "token",
+                        context.token(),
+                        "certificate",
+                        context.checkCertificate() ? "checked" : "unchecked")))
                 .toList();
-        Map<String, Object> document = new TreeMap<>(Map.of("format", FORMAT, "current", contexts.current(), "contexts", rows));
+        Map<String, Object> document =
+                new TreeMap<>(Map.of("format", FORMAT, "current", contexts.current(), "contexts", rows));
         return (JsonRows.json(document, true) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 

@@ -54,14 +54,20 @@ record Contexts(String current, List<Context> all) {
     }
 
     Context require(String name) {
-        return find(name).orElseThrow(() -> CtlException.doing("choosing the context",
-                "there is no context \"" + name + "\"; \"contexts ls\" lists them, and \"login URL\" creates one"));
+        return find(name)
+                .orElseThrow(() -> CtlException.doing(
+                        "choosing the context",
+                        "there is no context \"" + name
+                                + "\"; \"contexts ls\" lists them, and \"login URL\" creates one"));
     }
 
     /** The current context if it has this host, or else the only one that has it. */
     Optional<Context> forHost(String host) {
-        List<Context> matching = all.stream().filter(context -> context.host.equals(host)).toList();
-        return matching.size() == 1 ? Optional.of(matching.get(0)) : find(current).filter(matching::contains);
+        List<Context> matching =
+                all.stream().filter(context -> context.host.equals(host)).toList();
+        return matching.size() == 1
+                ? Optional.of(matching.get(0))
+                : find(current).filter(matching::contains);
     }
 
     Contexts using(String name) {
@@ -69,13 +75,17 @@ record Contexts(String current, List<Context> all) {
     }
 
     Contexts with(Context context) {
-        return new Contexts(current, Stream.concat(without(context.name).all.stream(), Stream.of(context))
-                .sorted(Comparator.comparing(Context::name)).toList());
+        return new Contexts(
+                current,
+                Stream.concat(without(context.name).all.stream(), Stream.of(context))
+                        .sorted(Comparator.comparing(Context::name))
+                        .toList());
     }
 
     /** No other context becomes current, because commands would then change a cluster that nobody has chosen. */
     Contexts without(String name) {
-        return new Contexts(current.equals(name) ? "" : current,
+        return new Contexts(
+                current.equals(name) ? "" : current,
                 all.stream().filter(context -> !context.name.equals(name)).toList());
     }
 }

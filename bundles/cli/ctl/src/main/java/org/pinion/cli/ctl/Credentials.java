@@ -39,7 +39,10 @@ record Credentials(String token, String password, String source) {
     /** An option wins over a variable, and a token over a password. */
     static Credentials given(Options global, Map<String, String> environment) {
         if (global.has("basic-auth")) {
-            return new Credentials(global.value("token"), global.value("basic-auth"), global.has("token") ? "--token" : "--basic-auth");
+            return new Credentials(
+                    global.value("token"),
+                    global.value("basic-auth"),
+                    global.has("token") ? "--token" : "--basic-auth");
         }
         String token = global.has("token") ? global.value("token") : environment.getOrDefault("CLUSTER_TOKEN", "");
         String password = environment.getOrDefault("CLUSTER_CREDENTIALS", "");

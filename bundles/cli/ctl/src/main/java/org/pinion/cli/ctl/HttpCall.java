@@ -13,7 +13,6 @@
  */
 package org.pinion.cli.ctl;
 
-import org.pinion.client.TerminalText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,6 +24,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
+import org.pinion.client.TerminalText;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.catalogue.Output;

@@ -13,14 +13,12 @@
  */
 package org.pinion.cli.ctl;
 
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,9 +60,14 @@ final class Login {
         if (!given.matches("([^-\\s\\p{Cntrl}][^\\s\\p{Cntrl}]{0,199})?")) {
             throw call.unusable("name", "use at most 200 characters, without blanks or a leading dash");
         }
-        List<ApiAddress> hosts = call.arguments().isEmpty()
-                ? Connecting.target(global, environment).hosts()
-                : Connecting.hosts(call.argument(0), "host");
+        Optional<String> url = call.arguments().stream()
+                .findFirst()
+                .or(() -> global.has("host")
+                        ? Optional.of(global.value("host"))
+                        : stored.find(given).map(Context::host));
+        List<ApiAddress> hosts = url.isPresent()
+                ? Connecting.hosts(url.get(), "host")
+                : Connecting.target(global, environment).hosts();
         if (hosts.size() > 1) {
             throw call.wrong(DOING, "a context has one address; sign in to each of them");
         }
@@ -72,12 +75,18 @@ final class Login {
         Session session = signIn(hosts, credentials, stored);
         String name = given.isEmpty() ? defaultName(session, stored) : given;
         Context context = new Context(name, session.host, session.user, session.token, session.checkCertificate);
-        Contexts before = file.update(call::pause, contexts -> contexts.with(context).using(name));
-        ContextCommands.report(call, name, session.summary + "\nThe current context is " + name + ", stored in " + file.location() + ".");
+        Contexts before =
+                file.update(call::pause, contexts -> contexts.with(context).using(name));
+        ContextCommands.report(
+                call,
+                name,
+                session.summary + "\nThe current context is " + name + ", stored in " + file.location() + ".");
         before.find(name)
                 .filter(old -> !old.token().isEmpty() && !old.token().equals(context.token()))
                 .ifPresent(old -> call.warn("this replaced the token of " + old));
-        if (!session.token.isEmpty() && session.host.startsWith("http://") && !hosts.get(0).isOnThisMachine()) {
+        if (!session.token.isEmpty()
+                && session.host.startsWith("http://")
+                && !hosts.get(0).isOnThisMachine()) {
             call.warn("the token travels unencrypted; use https:// outside a trusted network");
         }
         ContextCommands.warnOfVariables(call);
@@ -93,7 +102,8 @@ final class Login {
                 return signIn(hosts, readToken(), stored);
             }
             String reason = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
-            throw new CtlException(e.code() == 0 ? CtlException.FAILED : CtlException.API_ERROR,
+            throw new CtlException(
+                    e.code() == 0 ? CtlException.FAILED : CtlException.API_ERROR,
                     "error " + DOING + " to " + target.host() + ": "
                             + TerminalText.safe(reason.substring(0, Math.min(reason.length(), MAX_ERROR_CHARS)))
                             + "\nNothing was stored. " + advice(e, credentials));
@@ -114,32 +124,46 @@ final class Login {
 
     private Session verify(Target target) {
         ClientSettings settings = Connecting.settings(target, global, environment);
-        try (ClusterClient client = new ClusterClient(global.has("timeout") ? settings : settings.withTimeout(TIMEOUT))) {
+        try (ClusterClient client =
+                new ClusterClient(global.has("timeout") ? settings : settings.withTimeout(TIMEOUT))) {
             Optional<Object> caller = whoAmI(client);
             if (caller.isEmpty() && client.version().isEmpty()) {
                 throw new ApiException(0, "the server is not a cluster peer");
             }
             String token = target.credentials().token();
             String password = target.credentials().password();
-            boolean isOpen = caller.map(row -> JsonRows.text(row, "credential").isEmpty()).orElse(token.isEmpty() && password.isEmpty());
+            boolean isOpen = caller.map(row -> JsonRows.text(row, "credential").isEmpty())
+                    .orElse(token.isEmpty() && password.isEmpty());
             if (isOpen) {
-                return new Session(target.host(), "", token, settings.checkCertificate(),
-                        target.host() + " needs no credentials" + (token.isEmpty() ? "." : ", so the token was not checked."));
+                return new Session(
+                        target.host(),
+                        "",
+                        token,
+                        settings.checkCertificate(),
+                        target.host() + " needs no credentials"
+                                + (token.isEmpty() ? "." : ", so the token was not checked."));
             }
             if (token.isEmpty() && !password.isEmpty()) {
                 token = new Credentials(client.token(), "", "the API").token();
             }
             String user = caller.map(row -> JsonRows.text(row, "user")).orElse(password.split(":", 2)[0]);
-            return new Session(target.host(), user, token, settings.checkCertificate(),
+            return new Session(
+                    target.host(),
+                    user,
+                    token,
+                    settings.checkCertificate(),
                     "Signed in to " + target.host() + (user.isEmpty() ? "" : " as " + user)
-                            + caller.map(row -> " with the role " + JsonRows.text(row, "role")).orElse("") + ".");
+                            + caller.map(row -> " with the role " + JsonRows.text(row, "role"))
+                                    .orElse("") + ".");
         }
     }
 
     /** Empty for a peer of IPFS Cluster, which has no such route. */
     private static Optional<Object> whoAmI(ClusterClient client) {
         try (JsonRows rows = new JsonRows(client.request("GET", "/whoami"), false, MAX_INPUT_BYTES, () -> {})) {
-            return rows.next() && !JsonRows.text(rows.row(), "role").isEmpty() ? Optional.of(rows.row()) : Optional.empty();
+            return rows.next() && !JsonRows.text(rows.row(), "role").isEmpty()
+                    ? Optional.of(rows.row())
+                    : Optional.empty();
         } catch (IOException e) {
             throw JsonRows.unusable("GET /whoami", e);
         } catch (ApiException e) {
@@ -161,7 +185,9 @@ final class Login {
             token = new String(input.readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8);
         }
         if (token.isBlank()) {
-            throw call.wrong(DOING, "no token was given; pass it on standard input. An administrator creates one with \"tokens create\"");
+            throw call.wrong(
+                    DOING,
+                    "no token was given; pass it on standard input. An administrator creates one with \"tokens create\"");
         }
         return new Credentials(token, "", "standard input");
     }
@@ -169,7 +195,9 @@ final class Login {
     /** Each user of an API has a context, so that signing in as another one loses no token. */
     private static String defaultName(Session session, Contexts stored) {
         List<String> same = stored.all().stream()
-                .filter(old -> old.host().equals(session.host) && (old.user().equals(session.user) || (old.user().isEmpty() && old.token().isEmpty())))
+                .filter(old -> old.host().equals(session.host)
+                        && (old.user().equals(session.user)
+                                || (old.user().isEmpty() && old.token().isEmpty())))
                 .map(Context::name)
                 .toList();
         if (same.contains(stored.current())) {

@@ -55,6 +55,8 @@ public final class TrainingRun {
             ID,
             "/peers",
             ID,
+            "/whoami",
+            "{\"role\":\"admin\"}\n",
             "/version",
             "{\"version\":\"1\"}\n",
             "/pins",
@@ -76,6 +78,7 @@ public final class TrainingRun {
         PrintStream err = Main.utf8(FileDescriptor.err);
         Path file = Files.createTempFile("pinion", "training");
         Path directory = Files.createTempDirectory("pinion");
+        Path contexts = directory.resolve("contexts.json");
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             Thread thread = new Thread(() -> serve(server), "training");
             thread.setDaemon(true);
@@ -108,7 +111,14 @@ public final class TrainingRun {
                 }
                 new Ctl(out, err, Map.of(), clock, terminal).run(all);
             }
+            // Every command of a user who has signed in reads the contexts.
+            Ctl signedIn = new Ctl(out, err, Map.of(ContextFile.VARIABLE, contexts.toString()), clock, terminal);
+            if (signedIn.run("login", host) == 0) {
+                signedIn.run("id");
+            }
         } finally {
+            Files.deleteIfExists(contexts);
+            Files.deleteIfExists(Path.of(contexts + ".lock"));
             Files.delete(file);
             Files.delete(directory);
         }
