@@ -60,8 +60,8 @@ class ConsoleEventsTest {
 
             browser.open(peer.apiPort(), "activity");
 
-            browser.awaitText(".events", "herald.said: <b>hello</b>");
-            browser.awaitText(".events", "herald.counted: type=7");
+            browser.awaitText(".events", "<b>hello</b>");
+            browser.awaitText(".events", "A bundle reported herald.counted with type 7");
         }
     }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.CallerPart;
+import org.pinion.common.EventSentences;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
@@ -124,6 +125,9 @@ final class EventStreams implements AutoCloseable {
     private static void write(JsonBuffer out, LoggedEvent logged, Event event) {
         out.raw("id: ").raw(logged.id()).raw("\nevent: ").raw(event.type());
         out.raw("\ndata: {\"at\":").time(logged.at());
+        if (!event.fields().containsKey(EventSentences.MESSAGE)) {
+            JsonValues.field(out.raw(','), EventSentences.MESSAGE, EventSentences.of(event));
+        }
         event.fields().forEach((name, value) -> JsonValues.field(out.raw(','), name, value));
         out.raw("}\n\n");
     }

@@ -125,7 +125,9 @@ class EventsTest {
                             + "\",\"status\":\"pin_error\",\"error\":\"no \\\"provider\\\"\\n\",\"attempt_count\":2}");
             assertThat(client.next()).startsWith("pin_removed ");
             assertThat(client.next()).startsWith("peer_up ").contains("\"peer\":\"" + MemoryCluster.OTHER + "\"");
-            assertThat(client.next()).startsWith("peer_down ");
+            assertThat(client.next())
+                    .startsWith("peer_down ")
+                    .contains("\"message\":\"" + MemoryCluster.OTHER + " disconnected\"");
             assertThat(client.next()).startsWith("alert ").contains("\"alert\":{\"name\":\"ping\"");
         }
     }

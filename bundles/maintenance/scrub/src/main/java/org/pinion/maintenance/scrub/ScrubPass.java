@@ -22,6 +22,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.ScrubbableStore;
+import org.pinion.spi.events.Event;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.job.JobRun;
@@ -78,7 +79,7 @@ final class ScrubPass {
         verifier.forgetBlocks();
         checkpoint();
         LOG.info("scrub started");
-        services.publish("scrub.started", Map.of("message", "scrub started"));
+        services.publish(new Event("scrub.started", Map.of("message", "scrub started")));
     }
 
     void checkpoint() {
@@ -133,7 +134,7 @@ final class ScrubPass {
         } catch (CorruptDataException corrupt) {
             String message = "the scrub found damage that it cannot repair: " + corrupt.getMessage();
             LOG.error("{}", message);
-            services.publish("scrub.damaged", Map.of("message", message));
+            services.publish(new Event("scrub.damaged", Map.of("message", message)));
             return LOOKUP_COST;
         } catch (ClusterException unavailable) {
             files = null;
@@ -174,6 +175,6 @@ final class ScrubPass {
                 + (repaired + repair.unrepaired()) + " damaged, " + repaired + " repaired; " + progress.skipped
                 + " pins skipped";
         LOG.info("{}", message);
-        services.publish("scrub.finished", Map.of("message", message));
+        services.publish(new Event("scrub.finished", Map.of("message", message)));
     }
 }

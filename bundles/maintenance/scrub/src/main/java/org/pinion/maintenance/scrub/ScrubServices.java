@@ -14,7 +14,6 @@
 package org.pinion.maintenance.scrub;
 
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -74,10 +73,10 @@ record ScrubServices(
                 .filter(pin -> node().pinnedDepth(pin).stream().anyMatch(held -> held == depth));
     }
 
-    void publish(String type, Map<String, Object> fields) {
+    void publish(Event event) {
         EventLog log = events.now();
         if (log != null) {
-            log.publish(new Event(type, fields));
+            log.publish(event);
         }
     }
 }

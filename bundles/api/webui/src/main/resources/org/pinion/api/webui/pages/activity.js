@@ -21,7 +21,7 @@ import {beforePaint, events, listen} from './live.js';
 
 const KINDS = {
   all: ['Highlights', isNews],
-  pins: ['Pins', (event) => event.type.startsWith('pin_')],
+  pins: ['Pins', (event) => /^(pin_|request\.)/.test(event.type)],
   status: ['Progress', (event) => event.type === 'status_changed'],
   peers: ['Alerts', (event) => /^(peer_|alert)/.test(event.type)],
 };

@@ -14,26 +14,22 @@
 
 /* The events of this peer as lines for people. */
 
-import {nameOf} from './cluster.js';
 import {h, icon} from './dom.js';
 import {names} from './live.js';
 import {PROBLEM_TEXTS} from './problem-texts.js';
 import {causeOf, describe} from './problems.js';
-import {ago, clock, kind, sentence, short, status} from './text.js';
+import {ago, clock, kind, plainly, sentence, short} from './text.js';
 
 /** Alerts of one cause that are this close together are shown as one. */
 const SAME_INCIDENT_MS = 60_000;
 
-/** The bundles whose messages are whole statements. Other bundles' events are introduced by their type. */
-const OWN_EVENTS = /^(gc|scrub|repair|rebalance|trash|failures|placement|sizes|invitations?)\./;
+/** The icon and the colour of an event, by its type or by the first word of its type. */
+const LOOKS = new Map([
+  ['pin_added', ['pins', 'good']], ['pin_removed', ['trash', 'idle']], ['request', ['pins', 'idle']], ['trash', ['trash', 'idle']],
+  ['peer_up', ['peers', 'good']], ['peer_down', ['peers', 'bad']], ['invitation', ['peers', 'idle']],
+]);
 
-const STEPS = {
-  pin_error: 'failed', unpin_error: 'could not be unpinned', pin_queued: 'is queued', unpin_queued: 'is queued for unpinning',
-  pinning: 'is being fetched', unpinning: 'is being unpinned', unexpectedly_unpinned: 'was lost', remote: 'is not kept',
-};
-
-function pinLink(cid) {
-  const name = names.get(cid);
+function pinLink(cid, name) {
   return h('a', {href: `#/pins/${cid}`, class: name ? '' : 'mono'}, name || short(cid));
 }
 
@@ -77,41 +73,43 @@ function detail(text) {
   return text && h('small', {title: text}, text);
 }
 
-function alertWords({alert, merged}) {
-  if (isProblem(alert)) {
-    const {title, advice, severe, reports} = describe((merged ?? [{alert}]).map((event) => report(event.alert)));
+/**
+ * The sentence that the peer sent, with the names of peers and a link to the event's pin.
+ *
+ * @param {{type: string, message?: unknown, cid?: unknown, pin?: {cid: string, name: string}}} event
+ * @returns {(string | HTMLElement)[]}
+ */
+function words({type, message, pin, cid = pin?.cid}) {
+  const text = String(message ?? '').trim() || type;
+  const at = typeof cid === 'string' && /^\w+$/.test(cid) ? text.indexOf(cid) : -1;
+  const opening = (part) => sentence(part).replace(/\.$/, '');
+  return at < 0 ? [opening(text)] : [opening(text.slice(0, at)), pinLink(cid, pin?.name || names.get(cid)), plainly(text.slice(at + cid.length))];
+}
+
+/** A problem has the title and the advice that the overview gives it. */
+function alertRow(event) {
+  if (isProblem(event.alert)) {
+    const {title, advice, severe, reports} = describe((event.merged ?? [event]).map(({alert}) => report(alert)));
     return ['warning', severe ? 'bad' : 'warn', [h('b', null, title), detail(advice ?? sentence(reports[0].text))]];
   }
-  const peer = h('b', null, nameOf(alert.peer));
-  return alert.name === 'ping' ? ['warning', 'bad', [peer, ' is unreachable']] : ['metrics', 'idle', [peer, ` stopped reporting the metric ${alert.name}`]];
+  return event.alert.name === 'ping' ? ['warning', 'bad', words(event)] : ['metrics', 'idle', words(event)];
 }
 
-function statusWords({cid, peer, status: state, error, merged}) {
+function statusRow(event) {
+  const {cid, status, error, merged} = event;
   const times = merged?.length > 1 ? `, ${merged.length} times` : '';
-  return [{bad: 'warning', good: 'check'}[kind(state)] ?? 'next', kind(state),
-    [pinLink(cid), ` ${STEPS[state] ?? `is ${status(state)}`} on ${nameOf(peer)}${times}`, error && detail(sentence(error.replace(`pinning ${cid}: `, '')))]];
+  return [{bad: 'warning', good: 'check'}[kind(status)] ?? 'next', kind(status),
+    [...words(event), times, error && detail(sentence(error.replace(`pinning ${cid}: `, '')))]];
 }
 
-/** An event that another bundle published: its message, or else all of its fields. */
-function bundleWords({type, fields = {}}) {
-  if (OWN_EVENTS.test(type) && fields.message) {
-    return ['maintenance', 'idle', [sentence(fields.message).replace(/\.$/, '')]];
-  }
-  const text = fields.message ?? Object.entries(fields).map(([name, value]) => `${name}=${typeof value === 'object' ? JSON.stringify(value) : value}`).join(' ');
-  return ['activity', 'idle', [h('b', null, type), text === '' ? '' : `: ${text}`]];
+function plainRow(event) {
+  const {type, fields = event} = event;
+  return [...LOOKS.get(type.split('.')[0]) ?? ['activity', 'idle'], words({...fields, type})];
 }
-
-const WORDS = {
-  pin_added: (event) => ['pins', 'good', [pinLink(event.pin.cid), ' was added or changed']],
-  pin_removed: (event) => ['trash', 'idle', [pinLink(event.pin.cid), ' was unpinned']],
-  status_changed: statusWords,
-  peer_up: (event) => ['peers', 'good', [h('b', null, nameOf(event.peer)), ' connected']],
-  peer_down: (event) => ['peers', 'bad', [h('b', null, nameOf(event.peer)), ' disconnected']],
-  alert: alertWords,
-};
 
 export function eventRow(event, exactly) {
-  const [drawing, mood, words] = (WORDS[event.type] ?? bundleWords)(event);
+  const [drawing, mood, content] = ({alert: alertRow, status_changed: statusRow}[event.type] ?? plainRow)(event);
   return h('li', {class: 'event', 'data-kind': mood, 'data-type': event.type},
-      icon(drawing), h('span', {class: 'what'}, words), h('time', {datetime: event.at, title: event.at}, exactly ? clock(event.at) : ago(event.at)));
+      icon(drawing), h('span', {class: 'what', title: event.type}, content),
+      h('time', {datetime: event.at, title: event.at}, exactly ? clock(event.at) : ago(event.at)));
 }
