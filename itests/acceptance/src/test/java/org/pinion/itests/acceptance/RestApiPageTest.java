@@ -150,7 +150,7 @@ class RestApiPageTest {
                 peer::log);
         Pattern name = Pattern.compile("(.*-)?(pin|(cid|hash|path|peer|holder|allocation|rule)s?)");
         Pattern description = Pattern.compile("^(A|An|The) (CID|peer|pin|ID or name|name or ID)\\b");
-        Set<String> formats = Set.of("cid", "reference", "peer", "peers");
+        Set<String> formats = Set.of("cid", "reference", "peer", "peers", "trashed");
         Set<String> undeclared = new TreeSet<>();
         for (JsonNode path : get("/openapi.json").get("paths")) {
             for (JsonNode operation : path) {

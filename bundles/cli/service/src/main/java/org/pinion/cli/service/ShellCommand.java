@@ -46,7 +46,7 @@ import picocli.CommandLine.ParentCommand;
             "   $ ipfs-cluster-service shell cluster:components",
             "",
             "It connects to pinion/shell.sock in the peer's folder with the key in pinion/shell.key, which only the",
-            "owner may read; no port is opened. cluster:help lists the commands, and COMMAND --help explains one."
+            "owner may read; no port is opened. cluster:commands lists the commands; COMMAND --help explains one."
         })
 final class ShellCommand implements Callable<Integer> {
     private static final int BYTE_ORDER_MARK = 0xfeff;

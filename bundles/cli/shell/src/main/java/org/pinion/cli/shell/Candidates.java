@@ -16,16 +16,20 @@ package org.pinion.cli.shell;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cli.shell.transport.InProcessTransport;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.catalogue.ListedValues;
 import org.pinion.client.catalogue.Source;
-import org.pinion.client.command.Option;
+import org.pinion.client.catalogue.WordCompleter;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.Components;
@@ -33,69 +37,97 @@ import org.pinion.spi.cluster.Health;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.SettingsCatalog;
+import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
 
-/** What a word could become. Every answer and the work for it are bounded; a service that is away has none. */
-final class Candidates {
-    /** Most candidates. */
-    static final int MAX = 100;
+/** Looks up the values that complete a word. Each result and the work for it are bounded; an unavailable service has no values. */
+final class Candidates implements WordCompleter.Values {
+    static final int MAX = ListedValues.MAX_VALUES;
 
-    /** Most rows of the pin set that are looked at for one answer. */
-    private static final int MAX_ROWS = 20_000;
-    /** Length of a CID of version 1 in base 32 with a hash of 32 bytes, for codecs of one byte. */
-    private static final int CID_V1_CHARS = 59;
+    /** The most pins that one completion of a CID reads. */
+    static final int MAX_ROWS = 2_000;
 
-    private static final int CID_V0_CHARS = 46;
-    /** The first CID of version 0: a hash of zeros. */
+    /** The most pins that one completion of a name reads. It is low because the search for a frequent prefix skips other pins. */
+    private static final int MAX_NAMED_ROWS = 2 * MAX;
+
+    /** Some listings ask all peers, of which one may be unreachable. */
+    private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The first CIDs with a SHA-256 hash. */
     private static final String FIRST_V0 = "QmNLei78zWmzUdbeRB3CiUfAizWUrbeeZh5K1rhAQKCh51";
 
-    /** Values that can be typed without quotes. */
+    private static final String FIRST_V1 = "bafybei" + "a".repeat(52);
+    private static final Pattern CID_START = Pattern.compile("|Qm\\w*|b(a[a-z2-7]*)?");
+
+    /** The line editor inserts a value unquoted, so a name that a user chose must not be an option or contain the shell's syntax. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("(?U)[\\w./][\\w./:@+-]*");
+
+    /** Values of settings that can be typed without quotes. */
     private static final Pattern UNQUOTED = Pattern.compile("[\\w./:-]+");
 
     private final Services services;
+    private final Supplier<InProcessTransport> transports;
 
-    Candidates(Services services) {
+    Candidates(Services services, Supplier<InProcessTransport> transports) {
         this.services = services;
+        this.transports = transports;
     }
 
-    /** Values of an option that begin with a prefix. */
-    List<String> of(Option option, String prefix) {
-        return option.words().isEmpty() ? of(Source.of(option), prefix, "") : listed(option.words(), prefix);
-    }
-
-    /**
-     * Words that begin with a prefix.
-     *
-     * @param before the word before, of which it may depend
-     */
-    List<String> of(Source source, String prefix, String before) {
+    @Override
+    public List<String> of(Source source, String prefix, String previous) {
         return switch (source) {
             case NONE -> List.of();
-            case CID -> cids(prefix);
+            case CID ->
+                begin(
+                        Stream.of(listed(Source.SITE, prefix), names(prefix), cids(prefix))
+                                .flatMap(List::stream),
+                        prefix);
             case PIN_NAME -> names(prefix);
-            case PEER -> listed(members(services.find(PeerNames.class)), prefix);
+            case PEER -> begin(Stream.concat(peerNames(), peerIds()), prefix);
+            case PEER_ID -> begin(peerIds(), prefix);
+            case PLACEMENT_TERM -> begin(peerNames().map("peer="::concat), prefix);
             case METRIC -> metrics(prefix);
             case TYPE -> components(prefix, "");
-            case IMPLEMENTATION -> components(prefix, before);
-            case CONFIG_KEY -> before.isEmpty() ? keys(prefix) : values(before, prefix);
+            case IMPLEMENTATION -> components(prefix, previous);
+            case CONFIG_KEY -> previous.isEmpty() ? keys(prefix) : values(previous, prefix);
             case CONFIG_SECTION -> sections(prefix);
             case FILE -> files(prefix);
-            default -> List.of();
+            default -> listed(source, prefix);
         };
     }
 
     private static List<String> begin(Stream<String> words, String prefix) {
-        return words.filter(word -> word.startsWith(prefix)).limit(MAX).toList();
+        return words.filter(word -> word.startsWith(prefix))
+                .distinct()
+                .limit(MAX)
+                .toList();
     }
 
-    /** For lists with commas the last item is completed. */
-    private static List<String> listed(Collection<String> words, String prefix) {
-        int comma = prefix.lastIndexOf(',') + 1;
-        String head = prefix.substring(0, comma);
-        return begin(words.stream().map(word -> head + word), prefix);
+    private List<String> listed(Source source, String prefix) {
+        // A request would wait for the endpoints to return.
+        if (services.find(EndpointRegistry.class) == null) {
+            return List.of();
+        }
+        try (ClusterClient client = transports.get().client(LISTING_TIMEOUT)) {
+            return ListedValues.of(client, source, prefix).stream()
+                    .filter(PLAIN_NAME.asMatchPredicate())
+                    .toList();
+        }
+    }
+
+    private Stream<String> peerNames() {
+        PeerNames peers = services.find(PeerNames.class);
+        return peers == null
+                ? Stream.empty()
+                : peers.members().stream().map(peers::name).filter(PLAIN_NAME.asMatchPredicate());
+    }
+
+    private Stream<String> peerIds() {
+        PeerNames peers = services.find(PeerNames.class);
+        return peers == null ? Stream.empty() : peers.members().stream().map(String::valueOf);
     }
 
     private List<String> metrics(String prefix) {
@@ -155,31 +187,20 @@ final class Candidates {
                 prefix);
     }
 
-    /** Names of pins, from the index; those with blanks would have to be quoted and are left out. */
     private List<String> names(String prefix) {
         PinIndexes indexes = services.find(PinIndexes.class);
-        Set<String> found = new LinkedHashSet<>();
         if (indexes == null) {
             return List.of();
         }
-        try (Cursor<Pin> pins = indexes.find(PinQuery.ALL.withNamePrefix(prefix), null)) {
-            int rows = 0;
-            for (Pin pin = pins.next(); pin != null && found.size() < MAX && rows < MAX_ROWS; pin = pins.next()) {
-                rows++;
-                String name = pin.options().name();
-                if (!name.isEmpty() && name.chars().noneMatch(Character::isWhitespace)) {
-                    found.add(name);
-                }
-            }
-        }
-        return List.copyOf(found);
+        List<Pin> pins = indexes.find(PinQuery.ALL.withNamePrefix(prefix), null).take(MAX_NAMED_ROWS);
+        return begin(pins.stream().map(pin -> pin.options().name()).filter(PLAIN_NAME.asMatchPredicate()), prefix);
     }
 
     /** CIDs in the order of the pin set, from the first that can begin so. */
     private List<String> cids(String prefix) {
         Pinset pinset = services.find(Pinset.class);
         Set<String> found = new LinkedHashSet<>();
-        if (pinset == null) {
+        if (pinset == null || !CID_START.matcher(prefix).matches()) {
             return List.of();
         }
         try (Cursor<Pin> pins = pinset.list(first(prefix))) {
@@ -200,10 +221,12 @@ final class Candidates {
     /** A CID before all that begin so, as near as can be said; null = the start of the pin set. */
     private static @Nullable Cid first(String prefix) {
         if (prefix.startsWith("Qm")) {
-            Cid near = parsed(prefix + "1".repeat(Math.max(0, CID_V0_CHARS - prefix.length())));
+            Cid near = parsed(prefix + "1".repeat(Math.max(0, FIRST_V0.length() - prefix.length())));
             return near == null ? Cid.parse(FIRST_V0) : near;
         }
-        return prefix.length() < 4 ? null : parsed(prefix + "a".repeat(Math.max(0, CID_V1_CHARS - prefix.length())));
+        return prefix.length() < 4
+                ? null
+                : parsed(prefix + FIRST_V1.substring(Math.min(prefix.length(), FIRST_V1.length())));
     }
 
     private static @Nullable Cid parsed(String text) {
@@ -232,14 +255,5 @@ final class Candidates {
             return List.of();
         }
         return List.copyOf(found);
-    }
-
-    private static List<String> members(@Nullable PeerNames names) {
-        return names == null
-                ? List.of()
-                : names.members().stream()
-                        .flatMap(peer -> Stream.of(peer.toString(), names.name(peer)))
-                        .distinct()
-                        .toList();
     }
 }

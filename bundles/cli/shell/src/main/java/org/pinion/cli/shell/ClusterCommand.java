@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.felix.service.command.Process;
 import org.apache.karaf.shell.api.console.Session;
 import org.apache.karaf.shell.support.CommandException;
@@ -30,7 +29,7 @@ import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.CommandRun.Surroundings;
 import org.pinion.client.catalogue.HelpPage;
-import org.pinion.client.catalogue.Source;
+import org.pinion.client.catalogue.WordCompleter;
 import org.pinion.client.command.HelpText;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
@@ -40,28 +39,49 @@ import org.pinion.spi.ErrorCode;
 /** A built-in or contributed command as the shell runs and completes it. Any thread; each run is its own. */
 final class ClusterCommand extends CompletedCommand {
     private static final int MAX_WORDS = 10_000;
-    private static final int MAX_COMPLETED_WORDS = 1000;
+
     private static final Option HELP = Option.flag("show this help", "help", "h");
 
+    /** The pages of ctl, with the commands spelled as in the shell. */
+    static final HelpPage PAGES =
+            new HelpPage(new HelpText(100, 34), path -> SCOPE + ":" + path.replace(' ', '-'), false);
+
+    private final String spelling;
     private final String name;
     private final Command<? super ShellCall> command;
     private final List<Option> options;
     private final CommandContext context;
 
     /**
-     * A command.
+     * Creates one spelling of a command.
      *
-     * @param name without the scope, for example {@code pin-add}
-     * @param common options that the shell gives to it besides its own
+     * @param spelling the command's path, such as {@code pin add}, or an alias
+     * @param common the options that the shell adds to the command's own
      */
-    ClusterCommand(String name, Command<? super ShellCall> command, List<Option> common, CommandContext context) {
-        this.name = name;
+    ClusterCommand(String spelling, Command<? super ShellCall> command, List<Option> common, CommandContext context) {
+        this.spelling = spelling;
+        this.name = spelling.replace(' ', '-');
         this.command = command;
         this.context = context;
         List<Option> all = new ArrayList<>(command.options());
         all.addAll(common);
         all.add(HELP);
         this.options = List.copyOf(all);
+    }
+
+    /** The first word of its spelling. */
+    String group() {
+        return spelling.split(" ", 2)[0];
+    }
+
+    /** The second word of its spelling; empty if there is none. */
+    String verb() {
+        return spelling.substring(group().length()).strip();
+    }
+
+    @Override
+    boolean isAlias() {
+        return !spelling.equals(command.path());
     }
 
     /** What it is made of. */
@@ -76,11 +96,7 @@ final class ClusterCommand extends CompletedCommand {
 
     @Override
     public String getDescription() {
-        return command.summary();
-    }
-
-    private String help() {
-        return new HelpPage(new HelpText(100, 34), path -> SCOPE + ":" + name, false).of(command, options);
+        return isAlias() ? "Alias of " + PAGES.spelling().apply(command.path()) : command.summary();
     }
 
     @Override
@@ -117,7 +133,7 @@ final class ClusterCommand extends CompletedCommand {
                 ClusterClient client = transport.client()) {
             Options parsed = parsed(words);
             if (parsed.flag(HELP.name())) {
-                screen.print(help());
+                screen.print(PAGES.of(command, options));
             } else {
                 command.action()
                         .run(new ShellCall(parsed, context.clock(), found, client, transport::upload, screen, around));
@@ -170,72 +186,17 @@ final class ClusterCommand extends CompletedCommand {
     }
 
     private ShellFailure wrong(String why) {
-        String full = SCOPE + ":" + name;
+        String full = PAGES.spelling().apply(command.path());
         return ShellFailure.usage(full + why + "; see " + full + " --help");
     }
 
     @Override
-    List<String> candidates(String[] words, int index, int position) {
-        String full = SCOPE + ":" + name;
-        String word = index < words.length ? words[index] : "";
-        String prefix = word.substring(0, Math.min(position, word.length()));
-        if (index == 0) {
-            return Stream.of(full, name)
-                    .filter(text -> text.startsWith(prefix) && (text.equals(full) || !prefix.isEmpty()))
-                    .limit(1)
-                    .toList();
-        }
-        if (words.length > MAX_COMPLETED_WORDS || !(words[0].equals(full) || words[0].equals(name))) {
-            return List.of();
-        }
+    List<String> candidatesAfter(List<String> before, String prefix) {
         try (Services found = context.services().get()) {
-            return values(new Candidates(found), List.of(words).subList(1, Math.min(index, words.length)), prefix);
-        } catch (ClusterException away) {
+            return new WordCompleter(command.arguments(), options, new Candidates(found, context.transports()))
+                    .complete(before, prefix);
+        } catch (ClusterException unavailable) {
             return List.of();
         }
-    }
-
-    private List<String> values(Candidates candidates, List<String> before, String prefix) {
-        String last = before.isEmpty() ? "" : before.get(before.size() - 1);
-        Option waiting = Options.named(options, last);
-        if (waiting != null && !waiting.isFlag() && last.indexOf('=') < 0) {
-            return candidates.of(waiting, prefix);
-        }
-        int equals = prefix.indexOf('=');
-        Option inside = Options.named(options, prefix);
-        if (inside != null && equals > 0) {
-            String head = prefix.substring(0, equals + 1);
-            return candidates.of(inside, prefix.substring(equals + 1)).stream()
-                    .map(head::concat)
-                    .toList();
-        }
-        if (prefix.startsWith("-")) {
-            return options.stream()
-                    .map(option -> option.dashed().get(0))
-                    .filter(text -> text.startsWith(prefix))
-                    .toList();
-        }
-        List<String> arguments = arguments(before);
-        int at = arguments.size();
-        int known = command.arguments().size();
-        if (known == 0 || (at >= known && !command.arguments().get(known - 1).many())) {
-            return List.of();
-        }
-        Source source = command.arguments().get(Math.min(at, known - 1)).source();
-        return candidates.of(source, prefix, arguments.isEmpty() ? "" : arguments.get(at - 1));
-    }
-
-    /** The words that are neither options nor their values. */
-    private List<String> arguments(List<String> words) {
-        List<String> arguments = new ArrayList<>();
-        for (int i = 0; i < words.size(); i++) {
-            Option option = Options.named(options, words.get(i));
-            if (option != null) {
-                i += option.isFlag() || words.get(i).indexOf('=') >= 0 ? 0 : 1;
-            } else {
-                arguments.add(words.get(i));
-            }
-        }
-        return arguments;
     }
 }

@@ -19,9 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.karaf.shell.api.console.Registry;
 import org.pinion.client.catalogue.Catalogue;
 import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.catalogue.ContributedCommand;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.command.Option;
@@ -32,14 +34,17 @@ import org.slf4j.LoggerFactory;
 final class CommandTable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cli.shell");
     private static final List<Option> COMMON = List.of(Encoding.option());
+
+    /** The aliases that ctl does not have. */
     private static final Map<String, String> ALIASES = Map.of(
-            "pin-ls", "allocations", "health-graph", "graph", "health-metrics", "metrics", "health-raft", "raft");
+            "pin ls", "allocations", "health graph", "graph", "health metrics", "metrics", "health raft", "raft");
 
     private final Registry registry;
     private final CommandContext context;
     private final List<ClusterCommand> builtIn;
-    private Map<ContributedCommand, ClusterCommand> contributed = Map.of();
+    private Map<ContributedCommand, List<ClusterCommand>> contributed = Map.of();
     private Map<String, CompletedCommand> registered = Map.of();
+    private volatile List<? extends Command<?>> offered = List.of();
     private boolean closed;
 
     /** Registers the built-in commands. */
@@ -47,6 +52,7 @@ final class CommandTable {
         this.registry = registry;
         this.context = context;
         this.builtIn = builtIn(context);
+        builtIn.add(new ClusterCommand("commands", listing(), List.of(), context));
         update(List.of());
     }
 
@@ -56,14 +62,8 @@ final class CommandTable {
         // The shell's own config-set has this name, and offers the catalogue's command as a flag.
         Catalogue.all().stream()
                 .filter(command -> !command.path().equals(ConfigCommands.POLICY_SET))
-                .forEach(command -> {
-                    all.add(new ClusterCommand(name(command), command, COMMON, context));
-                    String alias = ALIASES.get(name(command));
-                    if (alias != null) {
-                        all.add(new ClusterCommand(alias, command, COMMON, context));
-                    }
-                });
-        own().forEach(command -> all.add(new ClusterCommand(name(command), command, List.of(), context)));
+                .forEach(command -> all.addAll(spellings(command, COMMON, context)));
+        own().forEach(command -> all.addAll(spellings(command, List.of(), context)));
         return all;
     }
 
@@ -75,8 +75,30 @@ final class CommandTable {
         return own;
     }
 
-    private static String name(Command<?> command) {
-        return command.path().replace(' ', '-');
+    /** It is not named help, because the shell would then run it in place of Karaf's {@code help}. */
+    private Command<ShellCall> listing() {
+        return new Command<>(
+                "commands",
+                List.of(),
+                "List the commands of this peer by task",
+                "",
+                List.of(Example.of("{}", "lists the commands")),
+                List.of(),
+                call -> call.print(
+                        "Type cluster: before a command, as in \"cluster:pin ls\". With --help, it shows options and examples.\n"
+                                + ClusterCommand.PAGES.byTask(offered)));
+    }
+
+    /** The command under its path, and then under each of its aliases. */
+    private static List<ClusterCommand> spellings(
+            Command<? super ShellCall> command, List<Option> common, CommandContext context) {
+        return Stream.of(
+                        Stream.of(command.path()),
+                        command.aliases().stream(),
+                        Stream.ofNullable(ALIASES.get(command.path())))
+                .flatMap(words -> words)
+                .map(words -> new ClusterCommand(words, command, common, context))
+                .toList();
     }
 
     /** Replaces the contributed commands. Those that did not change stay registered throughout. */
@@ -85,13 +107,15 @@ final class CommandTable {
             return;
         }
         List<ClusterCommand> all = new ArrayList<>(builtIn);
-        Map<ContributedCommand, ClusterCommand> current = new HashMap<>();
+        Map<ContributedCommand, List<ClusterCommand>> current = new HashMap<>();
+        List<ClusterCommand> aliases = new ArrayList<>();
         for (ContributedCommand declared : declarations) {
-            ClusterCommand known = contributed.get(declared);
-            ClusterCommand command = known != null ? known : create(declared);
-            current.put(declared, command);
-            if (!declared.isShadowed() && isFree(command, all)) {
-                all.add(command);
+            List<ClusterCommand> known = contributed.get(declared);
+            List<ClusterCommand> spellings = known != null ? known : spellings(declared.toCommand(), COMMON, context);
+            current.put(declared, spellings);
+            if (!declared.isShadowed() && isFree(spellings.get(0), all)) {
+                all.add(spellings.get(0));
+                aliases.addAll(spellings.subList(1, spellings.size()));
             } else if (known == null) {
                 LOG.warn(
                         "the shell does not offer the command \"{}\" of {} {}: its name is taken; give it other words",
@@ -100,7 +124,17 @@ final class CommandTable {
                         declared.path());
             }
         }
+        // Aliases come last, so that none takes the name of a command.
+        for (ClusterCommand alias : aliases) {
+            if (isFree(alias, all)) {
+                all.add(alias);
+            }
+        }
         contributed = current;
+        offered = all.stream()
+                .filter(command -> !command.isAlias())
+                .map(ClusterCommand::command)
+                .toList();
         Map<String, CompletedCommand> wanted = new LinkedHashMap<>();
         all.forEach(command -> wanted.put(command.getName(), command));
         for (Group group : Group.of(all)) {
@@ -110,19 +144,14 @@ final class CommandTable {
         register(wanted);
     }
 
-    private ClusterCommand create(ContributedCommand declared) {
-        Command<? super ShellCall> command = declared.toCommand();
-        return new ClusterCommand(name(command), command, COMMON, context);
-    }
-
     /** Commands and groups share one namespace, but a contributed command may have contributed subcommands. */
     private boolean isFree(ClusterCommand command, List<ClusterCommand> others) {
         String name = command.getName();
-        String group = command.command().group();
+        String group = command.group();
         return others.stream().noneMatch(other -> other.getName().equals(name))
                 && builtIn.stream()
-                        .noneMatch(other -> other.command().group().equals(name)
-                                || other.getName().equals(group));
+                        .noneMatch(other ->
+                                other.group().equals(name) || other.getName().equals(group));
     }
 
     /** Karaf unregisters by name, so an old command has to go before its replacement comes. */

@@ -14,6 +14,7 @@
 package org.pinion.cli.shell;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.karaf.shell.api.console.Candidate;
 import org.apache.karaf.shell.api.console.Command;
 import org.apache.karaf.shell.api.console.CommandLine;
@@ -27,13 +28,36 @@ abstract class CompletedCommand implements Command, Completer {
     /** The scope of all our commands. */
     static final String SCOPE = "cluster";
 
+    private static final int MAX_COMPLETED_WORDS = 1000;
+
+    /** Whether this is another spelling of a command, which runs but is not offered. */
+    abstract boolean isAlias();
+
+    /** Completes a prefix that follows the command's name and the given words. */
+    abstract List<String> candidatesAfter(List<String> before, String prefix);
+
     /**
      * What the word under the cursor could become, when the line is one of this command.
      *
      * @param index the word
      * @param position the cursor in it
      */
-    abstract List<String> candidates(String[] words, int index, int position);
+    final List<String> candidates(String[] words, int index, int position) {
+        String name = getName();
+        String full = SCOPE + ":" + name;
+        String word = index < words.length ? words[index] : "";
+        String prefix = word.substring(0, Math.min(position, word.length()));
+        if (index == 0) {
+            return Stream.of(full, name)
+                    .filter(text -> !isAlias() && text.startsWith(prefix))
+                    .limit(1)
+                    .toList();
+        }
+        if (words.length > MAX_COMPLETED_WORDS || !(words[0].equals(full) || words[0].equals(name))) {
+            return List.of();
+        }
+        return candidatesAfter(List.of(words).subList(1, Math.min(index, words.length)), prefix);
+    }
 
     @Override
     public final String getScope() {

@@ -20,12 +20,16 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.TableRows;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
+import org.pinion.common.EventSentences;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
@@ -33,18 +37,30 @@ import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.events.EventReader;
 import org.pinion.spi.events.LoggedEvent;
+import org.pinion.spi.query.PeerNames;
 
 /** {@code events}: follows the event log of this peer. */
 final class EventsCommand {
-    private static final List<String> KINDS = List.of("pin", "unpin", "status", "alert");
-    private static final Map<String, String> KIND_OF_TYPE =
-            Map.of("pin_added", "pin", "pin_removed", "unpin", "status_changed", "status");
+    private static final List<String> KINDS = List.of("pin", "unpin", "status", "alert", "peer");
+    private static final Map<String, String> KIND_OF_TYPE = Map.of(
+            "pin_added",
+            "pin",
+            "pin_removed",
+            "unpin",
+            "status_changed",
+            "status",
+            "peer_up",
+            "peer",
+            "peer_down",
+            "peer");
+    private static final Pattern PEER_ID = Pattern.compile("\\b(12D3Koo|16Uiu2|Qm)\\w{44,47}\\b");
     private static final int MAX_WAITING = 10_000;
     /** How soon the command notices that the log has stopped. */
     private static final long CHECK_SECONDS = 1;
 
     private final ShellCall call;
     private final List<String> kinds;
+    private final @Nullable PeerNames names;
     private final BlockingQueue<LoggedEvent> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
     private final AtomicLong lost = new AtomicLong();
     private volatile @Nullable EventReader reader;
@@ -52,6 +68,7 @@ final class EventsCommand {
 
     private EventsCommand(ShellCall call) {
         this.call = call;
+        this.names = call.optionalService(PeerNames.class).orElse(null);
         String types = call.option("types");
         this.kinds = types.isEmpty() ? List.of() : List.of(types.split(","));
         if (!kinds.stream().allMatch(kind -> KINDS.contains(kind) || (isContributed(kind) && Event.isType(kind)))) {
@@ -67,13 +84,14 @@ final class EventsCommand {
                 "Follow the events of this peer until Ctrl-C",
                 """
                 Prints a line for each pin and unpin in the shared pin set, each status change on this peer, each alert, and \
-                each event that a bundle publishes. If the output is read too slowly, events are dropped and counted.
+                each event that a bundle publishes. A terminal shows sentences, and also the peers that connect and disconnect. \
+                If the output is read too slowly, events are dropped and counted.
                 """,
                 List.of(Example.of("{} --types status,alert", "follows status changes and alerts until Ctrl-C")),
                 List.of(
                         Option.text(
                                         "",
-                                        "comma-separated types: pin, unpin, status, alert, or a bundle's type; all if omitted",
+                                        "comma-separated types: pin, unpin, status, alert, peer, or a bundle's type; all if omitted",
                                         "types")
                                 .such(KINDS),
                         Option.number("0", "stop after this many events; 0 means never", "count")),
@@ -97,7 +115,8 @@ final class EventsCommand {
         try {
             for (LoggedEvent next = source.poll(); next != null; next = source.poll()) {
                 String kind = kind(next.event());
-                boolean wanted = kinds.isEmpty() ? KINDS.contains(kind) || isContributed(kind) : kinds.contains(kind);
+                boolean wanted =
+                        kinds.isEmpty() ? call.output().isTerminal() || !kind.equals("peer") : kinds.contains(kind);
                 if (wanted && !waiting.offer(next)) {
                     lost.incrementAndGet();
                 }
@@ -114,8 +133,9 @@ final class EventsCommand {
             LoggedEvent next = take();
             ClusterException ended = failure;
             if (next != null) {
-                call.print(TableRows.time(next.at()) + " | " + kind(next.event()) + " | "
-                        + text(next.event()).replaceAll("\\s+", " ") + "\n");
+                String text = call.output().isTerminal() ? sentence(next.event()) : text(next.event());
+                call.print(TableRows.time(next.at()) + " | " + kind(next.event()) + " | " + text.replaceAll("\\s+", " ")
+                        + "\n");
                 shown++;
             } else if (ended != null) {
                 throw ended;
@@ -144,7 +164,35 @@ final class EventsCommand {
         return KIND_OF_TYPE.getOrDefault(event.type(), event.type());
     }
 
+    private String sentence(Event event) {
+        String sentence = withPeerNames(EventSentences.of(event));
+        if (event.fields().get("pin") instanceof Pin pin
+                && !pin.options().name().isEmpty()) {
+            return sentence.replace(pin.cid().toString(), pin.options().name() + " (" + pin.cid() + ")");
+        }
+        Object error = isContributed(event.type()) ? "" : event.fields().getOrDefault("error", "");
+        return error.equals("") ? sentence : sentence + ": " + error;
+    }
+
+    private String withPeerNames(String sentence) {
+        PeerNames known = names;
+        if (known == null) {
+            return sentence;
+        }
+        return PEER_ID.matcher(sentence).replaceAll(id -> {
+            try {
+                return Matcher.quoteReplacement(known.name(PeerId.parse(id.group())));
+            } catch (IllegalArgumentException | ClusterException unknown) {
+                return id.group();
+            }
+        });
+    }
+
+    /** The columns that scripts read. */
     private static String text(Event event) {
+        if (kind(event).equals("peer")) {
+            return EventSentences.of(event);
+        }
         Map<String, Object> fields = event.fields();
         if (event.type().equals("status_changed")) {
             String status = fields.get("cid") + " | "

@@ -13,20 +13,23 @@
  */
 package org.pinion.cli.shell;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.felix.service.command.Process;
 import org.apache.karaf.shell.api.console.Session;
 import org.apache.karaf.shell.support.CommandException;
 import org.jspecify.annotations.Nullable;
-import org.pinion.client.catalogue.Catalogue;
+import org.pinion.client.catalogue.Topics;
 
 /** Commands in two words, as ipfs-cluster-ctl has them: {@code cluster:pin ls} is {@code cluster:pin-ls}. */
 final class Group extends CompletedCommand {
+    private static final Set<String> HELP_WORDS = Set.of("--help", "-h", "help");
+
     private final String name;
     private final Map<String, ClusterCommand> members = new TreeMap<>();
 
@@ -41,11 +44,8 @@ final class Group extends CompletedCommand {
     static Collection<Group> of(List<ClusterCommand> commands) {
         Map<String, Group> groups = new TreeMap<>();
         for (ClusterCommand command : commands) {
-            String path = command.command().path();
-            if (path.replace(' ', '-').equals(command.getName()) && path.indexOf(' ') > 0) {
-                groups.computeIfAbsent(command.command().group(), Group::new)
-                        .members
-                        .put(command.command().name(), command);
+            if (!command.verb().isEmpty()) {
+                groups.computeIfAbsent(command.group(), Group::new).members.put(command.verb(), command);
             }
         }
         for (ClusterCommand command : commands) {
@@ -64,8 +64,32 @@ final class Group extends CompletedCommand {
 
     @Override
     public String getDescription() {
-        return Objects.requireNonNullElse(Catalogue.group(name), "Contributed commands") + ": "
-                + String.join(", ", members.keySet());
+        return isAlias()
+                ? "Alias of " + SCOPE + ":" + currentName()
+                : Objects.requireNonNullElse(Topics.summary(name), "Subcommands") + ": " + String.join(", ", verbs());
+    }
+
+    @Override
+    boolean isAlias() {
+        return members.values().stream().allMatch(ClusterCommand::isAlias) && (own == null || own.isAlias());
+    }
+
+    private String currentName() {
+        return isAlias() ? members.values().iterator().next().command().group() : name;
+    }
+
+    private Stream<ClusterCommand> offered() {
+        return members.values().stream().filter(member -> !member.isAlias() || isAlias());
+    }
+
+    private List<String> verbs() {
+        return offered().map(ClusterCommand::verb).toList();
+    }
+
+    /** The page of the group, as in ctl. */
+    String help() {
+        return ClusterCommand.PAGES.group(
+                currentName(), offered().map(ClusterCommand::command).toList());
     }
 
     boolean hasSameMembers(Group other) {
@@ -76,40 +100,32 @@ final class Group extends CompletedCommand {
     public @Nullable Object execute(Session session, List<Object> arguments) throws Exception {
         String word = arguments.isEmpty() ? "" : String.valueOf(arguments.get(0));
         ClusterCommand member = members.get(word);
+        // A command with the group's name has its own help, unless it only stands for one of the listed members.
+        if (member == null && HELP_WORDS.contains(word) && (own == null || (own.isAlias() && !isAlias()))) {
+            Process.Utils.current().out().print(help());
+            return null;
+        }
         if (member == null && own != null) {
             return own.execute(session, arguments);
         }
         if (member == null) {
             UnknownCommand.requireFeature(name + " " + word);
             ShellFailure wrong = ShellFailure.usage("cluster:" + name + " needs one of the subcommands "
-                    + String.join(", ", members.keySet()) + (word.isEmpty() ? "" : ", not \"" + word + "\""));
+                    + String.join(", ", verbs()) + (word.isEmpty() ? "" : ", not \"" + word + "\""));
             throw new CommandException(String.valueOf(wrong.getMessage()), wrong);
         }
         return member.execute(session, arguments.subList(1, arguments.size()));
     }
 
     @Override
-    List<String> candidates(String[] words, int index, int position) {
-        String full = SCOPE + ":" + name;
-        String word = index < words.length ? words[index] : "";
-        String prefix = word.substring(0, Math.min(position, word.length()));
-        if (index == 0) {
-            return full.startsWith(prefix) ? List.of(full) : List.of();
+    List<String> candidatesAfter(List<String> before, String prefix) {
+        if (before.isEmpty() && !prefix.startsWith("-")) {
+            return verbs().stream().filter(verb -> verb.startsWith(prefix)).toList();
         }
-        if (!(words[0].equals(full) || words[0].equals(name))) {
-            return List.of();
+        ClusterCommand member = before.isEmpty() ? null : members.get(before.get(0));
+        if (member != null) {
+            return member.candidatesAfter(before.subList(1, before.size()), prefix);
         }
-        if (index == 1) {
-            return members.keySet().stream()
-                    .filter(member -> member.startsWith(prefix))
-                    .toList();
-        }
-        ClusterCommand member = members.get(words[1]);
-        if (member == null) {
-            return List.of();
-        }
-        List<String> inner = new ArrayList<>(Arrays.asList(words).subList(1, words.length));
-        inner.set(0, member.getName());
-        return member.candidates(inner.toArray(String[]::new), index - 1, position);
+        return own == null ? List.of() : own.candidatesAfter(before, prefix);
     }
 }

@@ -64,6 +64,7 @@ final class ShellHistory extends DefaultHistory {
                 endpoints.get().stream()
                         .filter(endpoint -> !endpoint.secretParameters().isEmpty())
                         .flatMap(endpoint -> endpoint.command().stream())
-                        .map(command -> command.words().replace(' ', '-')));
+                        .flatMap(command -> command.spellings().stream())
+                        .map(words -> words.replace(' ', '-')));
     }
 }

@@ -260,7 +260,9 @@ final class ShellSession {
         for (Command command : sessions.getRegistry().getCommands()) {
             String name = command.getScope() + ":" + command.getName();
             if (words.length == 1) {
-                addIf(found, name, last);
+                if (!(command instanceof CompletedCommand own && own.isAlias())) {
+                    addIf(found, name, last);
+                }
             } else if (name.equals(words[0])) {
                 List<Candidate> candidates = new ArrayList<>();
                 command.getCompleter(false).completeCandidates(current, parsed, candidates);

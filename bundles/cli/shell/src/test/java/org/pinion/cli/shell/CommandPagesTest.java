@@ -71,8 +71,10 @@ class CommandPagesTest {
     @Test
     void thePageOfTheShellHasItsCommandsAndTheOptionsThatCtlLacks() throws IOException {
         Map<Command<?>, List<String>> names = new LinkedHashMap<>();
-        shell.forEach(command -> names.computeIfAbsent(command.command(), any -> new ArrayList<>())
-                .add(command.getName()));
+        shell.stream()
+                .filter(command -> !command.isAlias())
+                .forEach(command -> names.computeIfAbsent(command.command(), any -> new ArrayList<>())
+                        .add(command.getName()));
         Set<Option> known = new HashSet<>(Ctl.GLOBAL);
         Ctl.commands().forEach(command -> known.addAll(command.options()));
         List<String> commands = new ArrayList<>();

@@ -82,8 +82,8 @@ class CommandsTest {
     @Test
     void everyCommandHasHelpWithExamplesOfItself() {
         for (ClusterCommand command : peer.commands()) {
-            String name = command.getName();
-            assertThat(peer.run(name, "--help"))
+            String name = command.command().path().replace(' ', '-');
+            assertThat(peer.run(command.getName(), "--help"))
                     .contains("cluster:" + name)
                     .contains("EXAMPLES:\n   cluster:" + name)
                     .contains("--help");
@@ -225,7 +225,7 @@ class CommandsTest {
                 .toString();
     }
 
-    private static Screen.Terminal terminal(Deque<Integer> keys) {
+    static Screen.Terminal terminal(Deque<Integer> keys) {
         return new Screen.Terminal() {
             @Override
             public int columns() {
@@ -400,6 +400,32 @@ class CommandsTest {
         assertThat(peer.complete("cluster:status --fi")).containsExactly("--filter");
         assertThat(peer.complete("cluster:status --filter error,pin_q")).containsExactly("error,pin_queued");
         awaitClosedCursors();
+    }
+
+    @Test
+    void contentIsCompletedFromAPartOfThePinSet() {
+        for (int i = 0; i < 3 * Candidates.MAX_ROWS; i++) {
+            peer.hold(cid(i), "backup");
+        }
+        String folder = "bafybeiczsscdsbs7ffqz55asqdf3smv6klcw3gofszvwlyarci47bgf354";
+        peer.hold(folder, "");
+        assertThat(peer.complete("cluster:cat bafy")).containsExactly(folder);
+        assertThat(peer.complete("cluster:cat photos")).isEmpty();
+        assertThat(peer.readRows).hasValueLessThan(5);
+
+        peer.put(PinIndexes.class, (name, arguments) -> peer.list(null).filter(((PinQuery) arguments[0])::matches));
+        assertThat(peer.complete("cluster:cat ba")).startsWith("backup").hasSize(Candidates.MAX);
+        assertThat(peer.complete("cluster:cat back")).containsExactly("backup");
+        assertThat(peer.readRows).hasValueLessThan(2 * Candidates.MAX_ROWS);
+        awaitClosedCursors();
+    }
+
+    @Test
+    void namesThatTheShellWouldInterpretAreNotOffered() {
+        List<String> names = List.of("a b", "a;b", "a$(b)", "a|b", "a\u001b[2J", "--force", "Fotos/März.jpg");
+        names.forEach(name -> peer.hold(cid(names.indexOf(name)), name));
+        peer.put(PinIndexes.class, (name, arguments) -> peer.list(null));
+        assertThat(peer.complete("cluster:pin-ls --name ")).containsExactly("Fotos/März.jpg");
     }
 
     @Test

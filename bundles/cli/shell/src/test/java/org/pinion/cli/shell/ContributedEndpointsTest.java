@@ -26,7 +26,9 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -53,9 +55,11 @@ import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.JsonHandler;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.query.PeerNames;
 
 /** The shell's component over the real endpoints, with a map in place of Karaf's registry. */
 @Timeout(60)
@@ -272,5 +276,101 @@ class ContributedEndpointsTest {
             }
         };
         assertThatThrownBy(() -> peer.run("add", "-")).hasMessage("the source broke");
+    }
+
+    private static Endpoint listing(String name, JsonHandler rows) {
+        return Endpoint.get(name, "/" + name.toLowerCase(Locale.ROOT), "A list")
+                .response(Payload.lines(ApiSchema.OBJECT))
+                .json(rows);
+    }
+
+    private static Endpoint give() {
+        return Endpoint.post("Give", "/gifts", "Gives content to a user")
+                .parameters(
+                        Parameter.query("user", ApiSchema.USER, "The user"),
+                        Parameter.query("content", ApiSchema.REFERENCE, "The gift"),
+                        Parameter.query("name", ApiSchema.SITE, "A site"),
+                        Parameter.query("via", ApiSchema.PEER, "A peer"),
+                        Parameter.query("key", ApiSchema.STRING, "A secret").asSecret())
+                .response(Payload.lines(ApiSchema.INTEGER))
+                .command(EndpointCommand.of("gifts add", "user", "content")
+                        .example("{} ada blog", "gives a site")
+                        .alias("gift give")
+                        .alias("gifts put")
+                        .alias("swap"))
+                .json(call -> List.of(1));
+    }
+
+    @Test
+    void argumentsAndOptionsAreCompletedByTheirFormat() {
+        peer.hold("bafkqaaa", "");
+        peer.put(PeerNames.class, (name, arguments) -> name.equals("name") ? "oslo" : List.of(FakePeer.PEER));
+        contribute(
+                give(),
+                listing("Users", call -> List.of(Map.of("name", "ada"), Map.of("name", "bob"))),
+                listing("Names", call -> List.of(Map.of("name", "blog@ada"))));
+
+        assertThat(complete("gifts-add", "")).containsExactly("ada", "bob");
+        assertThat(complete("gifts", "add", "--via", "oslo", "ada", "b")).containsExactly("blog@ada", "bafkqaaa");
+        assertThat(complete("gifts-add", "ada", "blog", "")).isEmpty();
+        assertThat(complete("gifts-add", "--name=")).containsExactly("--name=blog@ada");
+        assertThat(complete("gift", "give", "--via", "o")).containsExactly("oslo");
+        assertThat(complete("names", "rollback", "")).containsExactly("blog@ada");
+        assertThat(complete("pin-add", "--exclude", "")).containsExactly("peer=oslo");
+    }
+
+    @Test
+    void completionEndsIfAListingIsAbsentLongOrSilent() {
+        contribute(give());
+        assertThat(complete("gifts-add", "")).isEmpty();
+
+        contribute(
+                listing(
+                        "Users",
+                        call -> Cursor.of(Collections.nCopies(1_000_000, Map.of("name", "ada")))
+                                .map(row -> {
+                                    peer.readRows.incrementAndGet();
+                                    return row;
+                                })),
+                listing("Names", call -> new CompletableFuture<>()));
+        assertThat(complete("gifts-add", "b")).isEmpty();
+        assertThat(peer.readRows).hasValueBetween(1, 200_000);
+        assertThat(complete("gifts-add", "--name", "")).isEmpty();
+    }
+
+    @Test
+    void aliasesRunButAreNotOfferedAndReplaceNothing() {
+        contribute();
+        Map<String, Command> before = Map.copyOf(registered);
+        EndpointProvider provider = contribute(give());
+
+        assertThat(run("gift-give")).isEqualTo("1\n");
+        assertThat(run("gifts-put", "--help")).isEqualTo(run("gifts-add", "--help"));
+        assertThat(complete("gifts")).containsExactly("gifts");
+        assertThat(complete("gift")).isEmpty();
+        assertThat(complete("gifts-put")).isEmpty();
+        assertThat(complete("gifts", "")).containsExactly("add");
+        assertThat(((Group) Objects.requireNonNull(registered.get("gifts"))).help())
+                .contains("cluster:gifts-add ada blog")
+                .doesNotContain("put");
+        assertThat(run("commands"))
+                .contains("CONTENT COMMANDS:")
+                .containsPattern("gifts .*: add\n")
+                .doesNotContain("gift ");
+        assertThat(registered.get("swap")).isSameAs(before.get("swap"));
+
+        peer.endpoints.remove(provider);
+        shell.endpointsChanged(peer.endpoints);
+        assertThat(registered).isEqualTo(before);
+    }
+
+    @Test
+    void theHistoryLeavesOutACommandWithASecretUnderEverySpelling() {
+        ShellHistory history = new ShellHistory(() -> List.of(give()));
+        List.of("cluster:gifts-add ada", "cluster:gift give ada", "cluster:id").forEach(history::add);
+        assertThat(history)
+                .filteredOn(history::isPersistable)
+                .extracting(entry -> entry.line())
+                .containsExactly("cluster:id");
     }
 }

@@ -13,9 +13,13 @@
  */
 package org.pinion.cli.shell;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +29,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.events.EventReader;
+import org.pinion.spi.query.PeerNames;
 
 class EventsCommandTest {
     private static final String CID = "bafkqaaa";
@@ -39,15 +44,19 @@ class EventsCommandTest {
 
     /** Runs the command, and the task as soon as the command has opened its reader. */
     private List<String> lines(Runnable afterOpen, String... words) {
-        peer.put(EventLog.class, (name, arguments) -> {
-            EventReader reader = log.open("", (Runnable) arguments[1]);
-            afterOpen.run();
-            return reader;
-        });
+        whenOpened(afterOpen);
         return peer.run(words)
                 .lines()
                 .map(line -> line.replaceFirst("^\\S+Z \\| ", ""))
                 .toList();
+    }
+
+    private void whenOpened(Runnable task) {
+        peer.put(EventLog.class, (name, arguments) -> {
+            EventReader reader = log.open("", (Runnable) arguments[1]);
+            task.run();
+            return reader;
+        });
     }
 
     private void publishSome() {
@@ -55,7 +64,17 @@ class EventsCommandTest {
         log.publish(new Event("pin_added", Map.of("pin", peer.hold(CID, "a\nb"))));
         log.publish(new Event(
                 "status_changed",
-                Map.of("cid", Cid.parse(CID), "status", "pin_error", "error", "gone", "attempt_count", 2)));
+                Map.of(
+                        "cid",
+                        Cid.parse(CID),
+                        "peer",
+                        FakePeer.PEER,
+                        "status",
+                        "pin_error",
+                        "error",
+                        "gone",
+                        "attempt_count",
+                        2)));
         log.publish(new Event("greeter.greeted", Map.of("message", "Hello", "times", 2)));
         log.publish(new Event("greeter.counted", Map.of("status", 7)));
     }
@@ -82,5 +101,24 @@ class EventsCommandTest {
     @Test
     void theCommandFailsWhenTheLogStops() {
         assertThatThrownBy(() -> lines(log::close, "events")).hasMessage("the event log has stopped");
+    }
+
+    @Test
+    void aTerminalGetsSentencesWithNames() {
+        peer.put(PeerNames.class, (name, arguments) -> "oslo$1");
+        whenOpened(this::publishSome);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        peer.run(
+                new Screen(new PrintStream(out, false, UTF_8), CommandsTest.terminal(new ArrayDeque<>())),
+                "events",
+                "--count",
+                "5");
+        assertThat(out.toString(UTF_8))
+                .contains(
+                        "| peer | oslo$1 connected",
+                        "| pin | a b (" + CID + ") was added or changed",
+                        "| status | " + CID + " failed on oslo$1: gone",
+                        "| greeter.greeted | Hello",
+                        "| a bundle reported greeter.counted with status 7");
     }
 }

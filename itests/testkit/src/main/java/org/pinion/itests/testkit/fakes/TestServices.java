@@ -65,6 +65,7 @@ public final class TestServices {
                 case "addServiceListener" -> listen((ServiceListener) arguments[0], (String) arguments[1]);
                 case "removeServiceListener" -> listeners.removeIf(one -> one.listener == arguments[0]);
                 case "getServiceReferences" -> find((String) arguments[0], (String) arguments[1]);
+                case "getServiceReference" -> best((Class<?>) arguments[0]);
                 case "getService" -> ((Registered<?>) arguments[0]).use();
                 case "ungetService" -> ((Registered<?>) arguments[0]).unuse();
                 case "equals" -> self == arguments[0];
@@ -153,6 +154,13 @@ public final class TestServices {
             FILTERS.put(text, parsed);
         }
         return parsed;
+    }
+
+    private @Nullable ServiceReference<?> best(Class<?> type) {
+        return registered.stream()
+                .filter(one -> one.types.contains(type.getName()))
+                .max(Registered::compareTo)
+                .orElse(null);
     }
 
     private ServiceReference<?> @Nullable [] find(@Nullable String type, @Nullable String filter)

@@ -66,6 +66,11 @@ public final class InProcessTransport implements Transport {
         return new ClusterClient(ClientSettings.of(ADDRESS).withTransport(this));
     }
 
+    /** A client whose requests fail after a timeout. */
+    public ClusterClient client(Duration timeout) {
+        return new ClusterClient(ClientSettings.of(ADDRESS).withTransport(this).withTimeout(timeout));
+    }
+
     /** Runs an upload of the client, and interrupts it if it still waits for its source when the client is closed. */
     public void upload(Runnable sender) {
         FutureTask<Boolean> task = new FutureTask<>(sender, true);
