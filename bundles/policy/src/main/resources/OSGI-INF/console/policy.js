@@ -99,7 +99,8 @@ async function send(key, values) {
  */
 function sectionForm(section, settings, all, open) {
   const mayChange = all.obstacle === '';
-  const isSet = settings.some(({source}) => source === POLICY);
+  const inForce = settings.filter(({source}) => source === POLICY);
+  const isSet = inForce.length > 0;
   const refusal = h('p', {class: 'error', role: 'alert'});
   const change = (key, values) => send(key, values).then(async (sent) => {
     if (sent) {
@@ -120,7 +121,8 @@ function sectionForm(section, settings, all, open) {
     event.preventDefault();
     change(section, Object.fromEntries(edited().map((one) => [one.key.slice(section.length + 1), valueOf(one, typed(one))])));
   }}, h('details', {open},
-      h('summary', null, h('span', null, h('code', null, section), isSet && h('span', {class: 'badge', 'data-kind': 'good'}, 'set'), h('small', null, all.sections[section]))),
+      h('summary', null, h('span', null, h('code', null, section), isSet && h('span', {class: 'badge', 'data-kind': 'good'}, 'set'), h('small', null, all.sections[section]),
+          inForce.map((one) => [h('span', {class: 'tag'}, `${one.key.slice(section.length + 1)} = ${textOf(one)}`), ' ']))),
       settings.map((one) => row(one, all, mayChange && section !== OIDC ? (key) => change(key, null) : null)),
       mayChange && h('div', {class: 'setting'}, h('div'), h('div', null,
           h('div', {class: 'entry'}, apply, isSet && button('Unset all', {kind: 'small', onclick: () => change(section, null)})), refusal))));

@@ -47,6 +47,7 @@ import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.AllocationFilter;
+import org.pinion.toolkit.internal.FreeSpace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,9 +125,10 @@ public final class ClusterService {
         services.add(PinStatuses.class, new StatusService(peer, pinning.shards()));
         heartbeat.register(services);
         jobs.register(services);
-        services.add(
-                EndpointProvider.class,
-                new OverviewEndpoint(peer, heartbeat.members(), health.underReplicatedPins(), jobs::of));
+        OverviewEndpoint overview =
+                new OverviewEndpoint(peer, heartbeat.members(), health.underReplicatedPins(), jobs::of);
+        services.add(EndpointProvider.class, overview);
+        peer.parts().provide(FreeSpace.class, overview);
         backup.register(services);
         health.register(services);
 

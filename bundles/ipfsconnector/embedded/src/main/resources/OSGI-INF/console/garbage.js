@@ -36,7 +36,7 @@ export function garbage({signal}) {
       'Last collection': ({last, state}) => state !== 'unreachable' && (last ? `${bytes(last.removed_bytes)} removed ${ago(last.finished)}` : 'never'),
     }, 'No peers.'),
     actions(action('Collect garbage', {
-      method: 'POST', path: 'ipfs/gc', done: 'Garbage was collected',
+      needs: 'admin', method: 'POST', path: 'ipfs/gc', done: 'Garbage was collected',
       failedPeers: ([{peer_map: peers}]) => Object.values(peers).filter((peer) => peer.error).map((peer) => nameOf(peer.peer)),
       warning: 'Every peer deletes all content that is not pinned, including the trash.',
     })),

@@ -51,14 +51,14 @@ export function failedTab({signal}) {
         Copies: (pin) => count(pin.complete_copies),
         'First failure': ({since}) => since && h('time', {datetime: since, title: moment(since)}, ago(since)),
         Actions: ({cid, name, complete_copies: copies}) => actions(
-            action('Retry', {method: 'POST', path: 'failed/retry', query: {cid}, done: `${name || short(cid)} is being retried`}),
+            action('Retry', {needs: 'manage', method: 'POST', path: 'failed/retry', query: {cid}, done: `${name || short(cid)} is being retried`}),
             copies === 0 && action('Drop', {
-              method: 'POST', path: 'failed/drop', query: {cid}, subject: name || short(cid), done: `${name || short(cid)} was dropped`,
+              needs: 'manage', method: 'POST', path: 'failed/drop', query: {cid}, subject: name || short(cid), done: `${name || short(cid)} was dropped`,
               warning: 'The pin is removed from the cluster, unless a peer has a complete copy.',
             })),
       }, 'No pin has failed.'),
       pins.length === MAX_ROWS && note(`These are the first ${MAX_ROWS}; "ipfs-cluster-ctl failures ls" lists all.`),
-      pins.length > 1 && actions(action('Retry all', {method: 'POST', path: 'failed/retry', done: 'The failed pins are being retried'})),
+      pins.length > 1 && actions(action('Retry all', {needs: 'manage', method: 'POST', path: 'failed/retry', done: 'The failed pins are being retried'})),
     ];
   })];
 }

@@ -52,8 +52,8 @@ export function rebalance({signal}) {
       active && status.planned_bytes > 0 && meter(100 * status.bytes / status.planned_bytes, 'Progress of the rebalance'),
       actions(
           button('Show plan', {kind: 'small', onclick: showPlan}),
-          active ? action('Stop rebalance', {method: 'DELETE', path: 'rebalance'}) : action('Rebalance', {
-            method: 'POST', path: 'rebalance', done: 'The rebalance was requested',
+          active ? action('Stop rebalance', {needs: 'admin', method: 'DELETE', path: 'rebalance'}) : action('Rebalance', {
+            needs: 'admin', method: 'POST', path: 'rebalance', done: 'The rebalance was requested',
             warning: 'Copies are moved until the peers are filled in proportion to their capacity.',
           })),
     ];

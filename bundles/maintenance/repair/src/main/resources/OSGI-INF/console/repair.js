@@ -16,6 +16,7 @@
 
 import {get} from '../api.js';
 import {h} from '../dom.js';
+import {hasRole} from '../identity.js';
 import {list} from '../lists.js';
 import {actions, badge, note, panel, table} from '../panel.js';
 import {stateActions, stateProgress} from '../peer-states.js';
@@ -45,13 +46,13 @@ export function repairTab({signal}) {
           Actions: (peer) => stateActions(peer, action),
         }, 'No peers.'),
         actions(status.state === 'paused'
-          ? action('Resume moves', {method: 'POST', path: 'repair/resume'})
-          : action('Pause moves', {method: 'POST', path: 'repair/pause', warning: 'Lost copies are not replaced until you resume.'})),
+          ? action('Resume moves', {needs: 'admin', method: 'POST', path: 'repair/resume'})
+          : action('Pause moves', {needs: 'admin', method: 'POST', path: 'repair/pause', warning: 'Lost copies are not replaced until you resume.'})),
       ];
     }),
     panel('Cluster records', signal, async () => [
       note((await get('records', null, signal)).message),
-      table(await list('records/tables', null, signal), {
+      hasRole('admin') && table(await list('records/tables', null, signal), {
         Table: (row) => h('b', null, row.table),
         Records: (row) => count(row.records),
       }, 'There are no records.'),

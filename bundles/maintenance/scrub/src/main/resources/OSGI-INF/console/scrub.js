@@ -46,8 +46,8 @@ export function scrubTab({signal}) {
         'Last finished': (peer) => peer.state !== 'unknown' && (peer.finished ? ago(peer.finished) : 'never'),
       }, 'No peers.'),
       actions(
-          action('Start scrub', {method: 'POST', path: 'scrub/start', done: 'The scrub has started', failedPeers: withoutScrub}),
-          action('Pause scrub', {method: 'POST', path: 'scrub/pause', done: 'The scrub is paused for 24 hours', failedPeers: withoutScrub})),
+          action('Start scrub', {needs: 'admin', method: 'POST', path: 'scrub/start', done: 'The scrub has started', failedPeers: withoutScrub}),
+          action('Pause scrub', {needs: 'admin', method: 'POST', path: 'scrub/pause', done: 'The scrub is paused for 24 hours', failedPeers: withoutScrub})),
     ]),
     panel('Unrepaired damage', signal, async () => {
       const rows = await list('scrub/damage', null, signal);

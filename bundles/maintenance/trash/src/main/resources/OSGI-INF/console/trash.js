@@ -16,8 +16,10 @@
 
 import {get} from '../api.js';
 import {h} from '../dom.js';
+import {may} from '../identity.js';
 import {actions, incomplete, note, panel, table} from '../panel.js';
 import {bytes, moment, short} from '../text.js';
+import {isOffered} from '../views.js';
 
 const MAX_ROWS = 200;
 
@@ -30,6 +32,7 @@ export function trashTab({signal}) {
     const {pins, more, peers} = await get('trash', {limit: MAX_ROWS}, signal);
     const silent = peers.filter((peer) => peer.error).map((peer) => peer.peername);
     const isOff = peers.every((peer) => peer.retention_seconds === 0);
+    const remedy = isOffered('#/system/policy') && [h('a', {href: '#/system/policy'}, 'Set a retention'), ' to switch it on.'];
     return [
       silent.length > 0 && incomplete(silent),
       table(pins, {
@@ -38,11 +41,11 @@ export function trashTab({signal}) {
         Unpinned: (pin) => moment(pin.unpinned_at),
         'Kept until': (pin) => moment(pin.kept_until),
         Copies: (pin) => pin.holders.join(', ') || 'none',
-        Actions: ({cid}) => action('Restore', {method: 'POST', path: 'trash/restore', query: {pin: cid}}),
-      }, isOff ? ['The trash is off. ', h('a', {href: '#/system/policy'}, 'Set a retention'), ' to switch it on.'] : 'The trash is empty.'),
+        Actions: ({cid}) => may('restore') && action('Restore', {method: 'POST', path: 'trash/restore', query: {pin: cid}}),
+      }, isOff ? ['The trash is off. ', remedy] : 'The trash is empty.'),
       more && note(`These are the latest ${MAX_ROWS}; "ipfs-cluster-ctl trash ls" finds the others.`),
       pins.length > 0 && actions(action('Empty trash', {
-        method: 'DELETE', path: 'trash', done: 'The trash is empty', warning: 'These unpins can no longer be undone.',
+        needs: 'admin', method: 'DELETE', path: 'trash', done: 'The trash is empty', warning: 'These unpins can no longer be undone.',
       })),
     ];
   })];

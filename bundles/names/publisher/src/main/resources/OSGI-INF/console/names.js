@@ -14,21 +14,42 @@
 
 /* The Names view: what the cluster publishes and follows, and the versions of a name. */
 
-import {h, show} from '../dom.js';
+import {chosen} from '../add.js';
+import {button, h, icon, show} from '../dom.js';
+import {hasRole, may, me} from '../identity.js';
 import {list} from '../lists.js';
 import {actions, badge, note, panel, pinLink, table} from '../panel.js';
 import {findGateway, nameUrl} from '../share.js';
 import {ago, short} from '../text.js';
+import {openPublish} from './publish.js';
 
 const STATES = {live: 'good', current: 'good', pending: 'busy', expired: 'bad', failing: 'bad', failed: 'bad'};
 
 /**
- * @param {HTMLElement} control
- * @returns {HTMLElement} the control, which is hidden from users who may not change every name
+ * @param {string} name
+ * @returns {boolean} whether the user may publish it
  */
-function forManagers(control) {
-  control.dataset.needs = 'manage';
-  return control;
+function mayChange(name) {
+  const isOwn = name === me.attributes?.['publish-name'] || name === `${name.split('@')[0]}@${me.user}`;
+  return hasRole('manage') || (may('publish') && isOwn);
+}
+
+/**
+ * @param {{cid?: string}} version
+ * @returns {HTMLElement | undefined} without a link for users, because a version is not among their pins
+ */
+function content({cid}) {
+  return cid && (me.sees_all_pins ? pinLink({cid}) : h('code', {title: cid}, short(cid)));
+}
+
+/** @returns {HTMLElement} */
+function publishButton() {
+  const input = h('input', {type: 'file', webkitdirectory: true, class: 'unseen', tabindex: '-1', 'aria-label': 'Folder to publish', onchange: () => {
+    const [folder] = chosen(input.files);
+    input.value = '';
+    folder && openPublish(folder);
+  }});
+  return actions(button('Publish a folder', {icon: 'upload', onclick: () => input.click()}), input);
 }
 
 /**
@@ -43,15 +64,15 @@ function published(signal) {
       State: ({state, cid, pending}) => [badge(state, STATES), cid && pending && note('a new version is being replicated')],
       Address: ({path}) => path && h('span', {class: 'mono', title: path}, short(path, 14)),
       Version: ({version}) => version,
-      Content: ({cid}) => cid && pinLink({cid}),
+      Content: content,
       Updated: ({updated}) => updated && ago(updated),
       Actions: ({name, path, cid}) => cid && actions(
           gateway.url && h('a', {href: nameUrl(gateway.url, path), target: '_blank', rel: 'noopener noreferrer', 'aria-label': `Open ${name}`}, 'Open'),
-          forManagers(action('Remove', {
-            method: 'DELETE', path: `names/${encodeURIComponent(name)}`, subject: name,
+          mayChange(name) && action('Remove', {
+            needs: 'own', method: 'DELETE', path: `names/${encodeURIComponent(name)}`, subject: name,
             warning: 'The name stops resolving, and its versions are unpinned. Its key stays.',
-          }))),
-    }, ['Nothing is published. Run ', h('code', null, 'ipfs-cluster-ctl publish ./dist --name blog'), '.'])];
+          })),
+    }, ['Nothing is published.', may('publish') && ' Drop a folder on this page to publish it.'])];
   });
 }
 
@@ -63,10 +84,10 @@ function followed(signal) {
   return panel('Followed', signal, async (action) => [table(await list('follows', null, signal), {
     Name: ({name}) => h('b', {title: name}, short(name, 24, 12)),
     State: ({state, message}) => [badge(state, STATES), note(message)],
-    Content: ({cid}) => cid && pinLink({cid}),
+    Content: content,
     Versions: ({kept, keep}) => `${kept} of ${keep}`,
     Updated: ({updated}) => updated && ago(updated),
-    Actions: ({name}) => forManagers(action('Unfollow', {method: 'DELETE', path: 'follows', query: {name}, subject: name, warning: 'Its versions are unpinned.'})),
+    Actions: ({name}) => action('Unfollow', {needs: 'manage', method: 'DELETE', path: 'follows', query: {name}, subject: name, warning: 'Its versions are unpinned.'}),
   }, ['No name is followed. Run ', h('code', null, 'ipfs-cluster-ctl follows add /ipns/NAME'), '.'])]);
 }
 
@@ -81,11 +102,11 @@ function versions(name, signal) {
     Version: ({version}) => version,
     Time: ({time}) => ago(time),
     State: ({state, message}) => [badge(state, STATES), note(message)],
-    Content: ({cid}) => pinLink({cid}),
+    Content: content,
     By: ({author}) => author,
-    Actions: ({cid, state, version}) => state === 'kept' && forManagers(action('Restore', {
+    Actions: ({cid, state, version}) => state === 'kept' && mayChange(name) && action('Restore', {
       method: 'POST', path: `${path}/rollback`, query: {cid}, subject: version, warning: `${name} will point to this version.`,
-    })),
+    }),
   }, 'This name has no versions.')]);
 }
 
@@ -103,6 +124,7 @@ function noneIfUnknown(error) {
 /** @param {{root: HTMLElement, signal: AbortSignal, rest: string[]}} view */
 export function names({root, signal, rest: [name]}) {
   show(root,
-      h('div', {class: 'title'}, h('h1', null, name || 'Names')),
-      name ? versions(name, signal) : [published(signal), followed(signal)]);
+      Boolean(name) && h('a', {class: 'up', href: '#/names'}, icon('back'), 'Names'),
+      h('div', {class: 'title'}, h('h1', {class: 'break'}, name || 'Names'), (name ? mayChange(name) : may('publish')) && publishButton()),
+      name ? versions(name, signal) : [published(signal), me.sees_all_pins && followed(signal)]);
 }

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,9 +52,10 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.FreeSpace;
 
 /** The route and command {@code overview}. It asks no offline member, and responds within seconds if one hangs. Any thread. */
-public final class OverviewEndpoint implements EndpointProvider {
+public final class OverviewEndpoint implements EndpointProvider, FreeSpace {
     private static final Duration COUNT_LIMIT = Duration.ofSeconds(5);
     private static final Set<String> SHOWN_JOBS = Set.of("running", "retrying", "failing", "paused");
 
@@ -95,10 +97,7 @@ public final class OverviewEndpoint implements EndpointProvider {
         PeerNames names = local.part(PeerNames.class).get();
         ClusterSettings settings = local.part(ClusterConfig.class).get().settings();
         List<PeerNames.Member> live = names.live();
-        Set<PeerId> writers = live.stream()
-                .filter(PeerNames.Member::writes)
-                .map(PeerNames.Member::peer)
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<PeerId> writers = writers(live);
         List<OverviewMember> rows = members.current().stream()
                 .filter(peer -> writers.contains(peer)
                         || !names.isAlive(peer)
@@ -152,6 +151,21 @@ public final class OverviewEndpoint implements EndpointProvider {
     private Optional<PeerSpace> space(PeerId peer) {
         PeerSpaces spaces = local.part(PeerSpaces.class).now();
         return spaces == null || !members.isAlive(peer) ? Optional.empty() : spaces.of(peer);
+    }
+
+    private static Set<PeerId> writers(List<PeerNames.Member> live) {
+        return live.stream()
+                .filter(PeerNames.Member::writes)
+                .map(PeerNames.Member::peer)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Override
+    public OptionalLong usableBytes() {
+        Long usable = usableBytes(
+                local.part(ClusterConfig.class).get().settings(),
+                writers(local.part(PeerNames.class).get().live()));
+        return usable == null ? OptionalLong.empty() : OptionalLong.of(usable);
     }
 
     private @Nullable Long usableBytes(ClusterSettings settings, Set<PeerId> writers) {

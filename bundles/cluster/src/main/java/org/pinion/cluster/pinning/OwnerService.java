@@ -38,9 +38,10 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.OwnerLookup;
 
 /** Implements {@link PinOwners}. */
-final class OwnerService implements PinOwners {
+final class OwnerService implements PinOwners, OwnerLookup {
     private final Executors executors;
     private final Part<PinSizes> sizes;
     private final Part<ClusterConfig> config;
@@ -182,5 +183,14 @@ final class OwnerService implements PinOwners {
     @Override
     public Optional<Instant> agreedTime() {
         return reconciler.agreedTime();
+    }
+
+    @Override
+    public Owners ownersOf(Cid cid) {
+        Ownership ownership = pins.read(cid);
+        return new Owners(
+                ownership.operators() != null,
+                ownership.owners(),
+                List.copyOf(ownership.unknown().keySet()));
     }
 }

@@ -28,6 +28,8 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.OwnerLookup;
 
 /** Assembles this package: the {@link Pinset} service and the jobs that maintain the pin set. */
 public final class PinningModule {
@@ -39,6 +41,7 @@ public final class PinningModule {
     private final OwnerService owners;
     private final ExpiryJobs expiry;
     private final PinRecoveryJob recovery;
+    private final Parts parts;
 
     public PinningModule(
             LocalPeer peer, ConsensusGateway gateway, PlacementModule placement, Supplier<List<OwnerSource>> sources) {
@@ -51,6 +54,7 @@ public final class PinningModule {
         reviews = new OwnerReviewJob(peer, pins, reconciler, expiry);
         owners = new OwnerService(peer, pins, shards, reconciler, reviews, expiry);
         recovery = new PinRecoveryJob(peer);
+        parts = peer.parts();
     }
 
     public PinsetService pinset() {
@@ -74,6 +78,7 @@ public final class PinningModule {
         services.add(PinMerger.class, pinset);
         services.add(PinsetListener.class, reviews);
         services.add(PinOwners.class, owners);
+        parts.provide(OwnerLookup.class, owners);
         services.add(RequestedPinStore.class, new RequestedPinsAdapter(pinset, pins, owners), RequestedPins.class);
         services.add(EndpointProvider.class, new OwnerEndpoints(pinset, pins));
     }

@@ -29,10 +29,15 @@ public final class VersionedName {
         for (OwnerId owner : OwnerMarks.of(pin).listed()) {
             if (owner.kind().equals(OwnerMarks.UNLISTED_VERSIONS.kind())
                     || owner.kind().equals("follow")) {
-                int end = owner.id().lastIndexOf('/');
-                return end < 0 ? pin.options().name() : owner.id().substring(0, end);
+                String name = of(owner);
+                return name.isEmpty() ? pin.options().name() : name;
             }
         }
         return "";
+    }
+
+    /** The name in the ID of a version; empty for {@link OwnerMarks#UNLISTED_VERSIONS}. */
+    public static String of(OwnerId version) {
+        return version.id().substring(0, Math.max(0, version.id().lastIndexOf('/')));
     }
 }

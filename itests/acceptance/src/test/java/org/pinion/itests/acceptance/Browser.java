@@ -108,6 +108,15 @@ final class Browser implements AutoCloseable {
         driver.get(console + "#/" + view);
     }
 
+    /** Drops a file or folder of this machine onto the page. */
+    void drop(Path path) {
+        Map<String, Object> data =
+                Map.of("items", List.of(), "files", List.of(path.toString()), "dragOperationsMask", 1);
+        for (String type : List.of("dragEnter", "dragOver", "drop")) {
+            driver.executeCdpCommand("Input.dispatchDragEvent", Map.of("type", type, "x", 300, "y", 300, "data", data));
+        }
+    }
+
     void resize(int width, int height) {
         driver.manage().window().setSize(new Dimension(width, height));
     }

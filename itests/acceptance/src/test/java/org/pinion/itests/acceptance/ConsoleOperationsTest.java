@@ -108,6 +108,13 @@ class ConsoleOperationsTest {
     }
 
     @Test
+    @Order(1)
+    void theSmallestPeerLimitsTheFreeSpaceWhenEveryPeerHoldsEveryPin() {
+        browser.open(first.apiPort(), "overview");
+        browser.awaitText(".facts", "Free space\n2 MB\nfor pins copied to every peer");
+    }
+
+    @Test
     @Order(2)
     void drainsAPeerFromItsCardAndResumesItInTheRepairTab() throws Exception {
         String cid = add(
@@ -203,6 +210,7 @@ class ConsoleOperationsTest {
         browser.find("[data-key$=threshold] input").sendKeys(Keys.chord(Keys.CONTROL, "a"), "40", Keys.ENTER);
         browser.awaitText(".toasts", "In force on 3 of 3 members");
         browser.control("Unset maintenance.rebalance.tolerance");
+        browser.awaitText("summary", "tolerance = 30");
         ConsoleLayout.assertFits(browser, "the policy");
         assertThat(cluster.peer(1)
                         .get("/config/policy?key=maintenance.rebalance.tolerance")
@@ -279,6 +287,9 @@ class ConsoleOperationsTest {
         assertView("system/components", "in use");
         assertView("maintenance/repair", "offline");
         assertView("maintenance/storage", "unreachable");
+        assertView("maintenance/storage", "adds, drains and removes disks");
+        assertView("maintenance/jobs", "no response from " + DOOMED);
+        browser.awaitText("main", "repair.control");
         assertView("maintenance/placement", "it is offline");
         assertView("maintenance/failed", "Storage is full");
         assertView("maintenance/trash", "no response from " + DOOMED);

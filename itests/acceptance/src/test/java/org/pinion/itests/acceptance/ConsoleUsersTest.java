@@ -59,7 +59,9 @@ class ConsoleUsersTest {
     static void startPeerAndBrowser() {
         assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
         peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(TestCluster.SECRET, json -> {})
+                .init(
+                        TestCluster.SECRET,
+                        json -> json.withObject("/maintenance/trash").put("retention", "1h"))
                 .start();
         browser = new Browser(
                 folder,
@@ -295,6 +297,94 @@ class ConsoleUsersTest {
         } finally {
             admin.require(peer, "DELETE", "/config/policy/access.selfservice");
         }
+    }
+
+    @Test
+    void aSharedPinShowsItsOwnersInsteadOfTheirMarks() throws Exception {
+        String cid = "bafkqaatpnm";
+        for (String user : List.of("dana", "emil")) {
+            admin.require(peer, "POST", "/users/" + user);
+            TokenClient client = admin.create(peer, user, "own", "desk");
+            client.require(peer, "POST", "/pins/" + cid + "?name=report&meta-year=2026");
+            assertThat(client.send(peer, "GET", "/allocations?owner=request:dana")
+                            .status())
+                    .isEqualTo(403);
+        }
+        admin.require(peer, "POST", "/pins/bafkqaalb?name=unrelated");
+
+        signIn(admin, "pins");
+        browser.awaitText("table.pins", "unrelated");
+        assertThat(shown("tr[data-cid=" + cid + "] .owners a")).containsExactly("dana", "emil");
+        assertThat(shown("tr[data-cid=" + cid + "] .tag")).containsExactly("year=2026");
+        browser.show("pins?owner=request:emil");
+        browser.await("only his pin is listed", () -> shown("a.name").equals(List.of("report")) ? "" : "not yet");
+        ConsoleLayout.assertFits(browser, "the pins of a user");
+
+        browser.show("pins/" + cid);
+        browser.awaitText(".details-card", "emil");
+        assertThat(shown("main").get(0)).doesNotContain("pinion.");
+        browser.control("Change").click();
+        assertThat(browser.find("dialog textarea").getDomProperty("value")).isEqualTo("year=2026");
+        browser.control("Cancel").click();
+        browser.control("Unpin").click();
+        browser.awaitText("dialog", "This removes the content of dana and emil from every peer.");
+    }
+
+    @Test
+    void aUserPublishesADroppedFolderAndRestoresAnUnpinIfThatIsAllowed() throws Exception {
+        admin.require(peer, "POST", "/users/fay");
+        TokenClient fay = admin.create(peer, "fay", "own", "desk");
+        Path site = Files.createDirectories(folder.resolve("My Site"));
+        Files.writeString(site.resolve(".env"), "secret");
+        Files.writeString(Files.createDirectories(site.resolve(".well-known")).resolve("security.txt"), "contact");
+        allowSelfService(true);
+        try {
+            fay.awaitAnswer(peer, "\"publish\"", LIMIT);
+            fay.require(peer, "POST", "/pins/bafkqaalc?name=draft");
+            signIn(fay, "pins/bafkqaalc");
+            browser.awaitText(".summary", "pinned on");
+            browser.control("Unpin").click();
+            browser.awaitText("dialog", "you can undo this");
+            browser.find("dialog .danger").click();
+            browser.control("Open the trash").click();
+            browser.control("Restore");
+            assertThat(shown("button")).doesNotContain("Empty trash");
+            browser.show("pins");
+            browser.control("Undo").click();
+            browser.awaitText(".toasts", "Restored “draft”");
+
+            publish(site, "A new site");
+            publish(site, "Replaces v1 of my-site@fay");
+        } finally {
+            allowSelfService(false);
+        }
+
+        signIn(admin, "pins?owner=name:my-site@fay");
+        browser.awaitText("table.pins", "v2, live");
+        assertThat(shown(".version")).containsExactlyInAnyOrder("v1", "v2, live");
+        browser.show("pins/" + browser.run("return document.querySelector('tr[data-cid]').dataset.cid"));
+        browser.awaitText(".entries", "index.html");
+        assertThat(shown(".entries").get(0)).contains(".well-known").doesNotContain(".env");
+        browser.control("Unpin").click();
+        browser.awaitText("dialog", "will stay, because the name my-site@fay keeps its versions");
+        assertThat(shown("dialog .danger")).isEmpty();
+    }
+
+    private static void allowSelfService(boolean isAllowed) {
+        String section = "{\"restore\": %b, \"names\": %d}".formatted(isAllowed, isAllowed ? 1 : 0);
+        peer.ctl("--token", admin.token(), "config", "set", "access.selfservice", section)
+                .expectSuccess();
+    }
+
+    private static void publish(Path site, String effect) throws IOException {
+        Files.writeString(site.resolve("index.html"), effect);
+        browser.drop(site);
+        browser.awaitText("dialog", effect);
+        browser.awaitText("dialog", "Left out: .env");
+        ConsoleLayout.assertFits(browser, "the publish dialog");
+        browser.control("Publish").click();
+        browser.awaitText("dialog h2", "my-site@fay is live");
+        browser.control("Done").click();
     }
 
     @Test

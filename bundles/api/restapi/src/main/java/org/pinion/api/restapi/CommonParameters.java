@@ -62,6 +62,10 @@ final class CommonParameters {
             query("meta", METADATA, "Only pins with this metadata: one parameter meta-KEY=VALUE each (Pinion)"),
             query("created-after", TIME, "Only pins created at or after this time (Pinion)"),
             query("created-before", TIME, "Only pins created before this time (Pinion)"),
+            query(
+                    "owner",
+                    STRING,
+                    "Only the pins of an owner: operator, request:USER, name:NAME, follow:PATH, or a kind such as name (Pinion)"),
             query("type", STRING, "Only these pin types, separated by commas (Pinion)"));
 
     private CommonParameters() {}

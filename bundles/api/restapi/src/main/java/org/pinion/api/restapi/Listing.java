@@ -23,6 +23,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
@@ -33,11 +34,16 @@ import org.pinion.spi.state.PinQuery;
  *
  * @param query the conditions
  * @param search the search and the order
+ * @param owner whose pins; null = everybody's
  * @param after start behind this CID; null = from the start
  * @param limit how many at most
  */
 record Listing(
-        PinQuery query, SearchParameters search, @Nullable Cid after, int limit) {
+        PinQuery query,
+        SearchParameters search,
+        @Nullable OwnerFilter owner,
+        @Nullable Cid after,
+        int limit) {
     private static final int MAX_LIMIT = 1_000_000;
     private static final String META = "meta-";
 
@@ -74,9 +80,11 @@ record Listing(
             query = query.withTypes(types("type", type));
         }
         String after = request.parameter("after");
+        String owner = request.parameter("owner");
         return new Listing(
                 query,
                 SearchParameters.of(request),
+                owner.isEmpty() ? null : OwnerFilter.parse(owner),
                 after.isEmpty() ? null : PinParameters.cid(after, "parameter after invalid: "),
                 limit(request.parameter("limit")));
     }
@@ -136,7 +144,12 @@ record Listing(
 
     /** Whether there are conditions, a search or an order. */
     boolean selects() {
-        return !query.equals(PinQuery.ALL) || search.isUsed();
+        return !query.equals(PinQuery.ALL) || search.isUsed() || owner != null;
+    }
+
+    /** The caller in whose name the pins are read. */
+    Caller reader(Caller caller) {
+        return owner == null ? caller : owner.reader(caller);
     }
 
     /** Whether a page is asked for. */

@@ -208,6 +208,12 @@ final class PinRoutes implements AutoCloseable {
 
     /** The caller's pins that meet the conditions of a list, from its start on, without its limit. */
     Cursor<Pin> select(Caller caller, Listing listing) {
+        Cursor<Pin> pins = find(listing.reader(caller), listing);
+        OwnerFilter owner = listing.owner();
+        return owner == null ? pins : owner.select(pins);
+    }
+
+    private Cursor<Pin> find(Caller caller, Listing listing) {
         SearchParameters search = listing.search();
         if (search.isUsed()) {
             Cid after = listing.after();

@@ -179,9 +179,10 @@ final class StatusRoutes {
     }
 
     private Cursor<GlobalPinInfo> selected(Caller caller, boolean local, StatusFilter filter, Listing listing) {
-        StatusCandidates candidates = new StatusCandidates(statuses.get(caller), filter, local);
+        Caller reader = listing.reader(caller);
+        StatusCandidates candidates = new StatusCandidates(statuses.get(reader), filter, local);
         return new Statuses(
-                pins.select(caller, listing).filter(pin -> candidates.test(pin.cid())), ask(caller, local), filter);
+                pins.select(caller, listing).filter(pin -> candidates.test(pin.cid())), ask(reader, local), filter);
     }
 
     private Cursor<GlobalPinInfo> all(Caller caller, boolean local, StatusFilter filter, @Nullable Cid after) {

@@ -134,4 +134,26 @@ class ListingTest {
             assertThat(api.ask("GET", path + query)).startsWith("HTTP/1.1 400").contains("invalid");
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/allocations?", "/pins?", "/pins?filter=pinned&"})
+    void selectsByOwnerBeforeTheLimit(String path) throws IOException {
+        String blog =
+                pinWith(Map.of("pinion.owners", "name:blog/1 follow:/ipns/example.org/2", "pinion.claimed", "name"));
+        String alsoOperators = pinWith(Map.of("pinion.owners", "name:blog-2/1"));
+        String requested = pinWith(Map.of("pinion.requests", "0123456789abcdef"));
+
+        assertThat(cids(path + "owner=name:blog")).containsExactly(blog);
+        assertThat(cids(path + "owner=follow:/ipns/example.org")).containsExactly(blog);
+        assertThat(cids(path + "owner=name&limit=2")).containsExactlyInAnyOrder(blog, alsoOperators);
+        assertThat(cids(path + "owner=request")).containsExactly(requested);
+        assertThat(cids(path + "owner=operator")).hasSize(PINS + 1).contains(alsoOperators);
+        assertThat(api.raw("GET " + path + "owner=user:alice HTTP/1.0\r\n\r\n")).contains(" 400 ", "request:USER");
+    }
+
+    private String pinWith(Map<String, String> marks) {
+        Cid cid = MemoryCluster.cid(marks.toString());
+        api.cluster.pin(Pin.of(cid, PinOptions.builder().metadata(marks).build()));
+        return cid.toString();
+    }
 }

@@ -20,8 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import org.pinion.spi.access.Authenticator;
-import org.pinion.spi.http.Exchange;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -31,11 +29,13 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.Route;
@@ -90,6 +90,7 @@ public final class Console {
         History history = new History(parts, executors, lane);
         all.addAll(new OverviewRoutes(parts, () -> listening, this::rules, history).routes());
         all.add(new Route("Stuck", "GET", "/ui/api/stuck", new Stuck(parts, executors, workers)::answer));
+        all.add(new Route("Owners", "GET", "/ui/api/owners", new OwnersRoute(parts)::answer));
         all.add(new Route("Members", "GET", "/ui/api/members", new MembersRoute(parts)::answer));
         all.addAll(new SettingsRoutes(parts, this::rules).routes());
         all.add(new Route("SignIn", "GET", "/ui/api/sign-in", Route.Access.ANYONE, this::offerSignIn));
@@ -114,7 +115,10 @@ public final class Console {
         return SignInOffer.of(
                         api.access().authentication(),
                         !api.settings().credentials().isEmpty(),
-                        authenticators.stream().filter(Authenticator::isInUse).map(Authenticator::name).toList(),
+                        authenticators.stream()
+                                .filter(Authenticator::isInUse)
+                                .map(Authenticator::name)
+                                .toList(),
                         exchange.request().header("authorization").isPresent())
                 .send(exchange);
     }

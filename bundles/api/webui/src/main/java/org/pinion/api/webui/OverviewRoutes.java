@@ -14,11 +14,14 @@
 package org.pinion.api.webui;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.Route;
@@ -26,6 +29,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.FreeSpace;
 
 /** What the console shows first, in one answer that asks no other peer, and how figures went. */
 final class OverviewRoutes {
@@ -33,6 +37,8 @@ final class OverviewRoutes {
 
     private final Part<PinState> state;
     private final Part<PinTracker> tracker;
+    private final Part<FreeSpace> space;
+    private final Part<ClusterConfig> config;
     private final Listeners listeners;
     private final Function<Caller, ConsoleSettings.Rules> rules;
     private final History history;
@@ -46,6 +52,8 @@ final class OverviewRoutes {
     OverviewRoutes(Parts parts, Listeners listeners, Function<Caller, ConsoleSettings.Rules> rules, History history) {
         this.state = parts.of(PinState.class);
         this.tracker = parts.of(PinTracker.class);
+        this.space = parts.of(FreeSpace.class);
+        this.config = parts.of(ClusterConfig.class);
         this.listeners = listeners;
         this.rules = rules;
         this.history = history;
@@ -54,6 +62,7 @@ final class OverviewRoutes {
     List<Route> routes() {
         return List.of(
                 new Route("Overview", "GET", "/ui/api/overview", this::overview),
+                new Route("Space", "GET", "/ui/api/space", this::space),
                 new Route("History", "GET", "/ui/api/history", history::answer));
     }
 
@@ -81,6 +90,18 @@ final class OverviewRoutes {
             }
             out.writeEndArray();
             out.writeStringField("obstacle", now.obstacle());
+        });
+    }
+
+    private CompletionStage<Void> space(Exchange exchange) {
+        OptionalLong usable = space.get().usableBytes();
+        ClusterSettings settings = config.get().settings();
+        return Json.answer(exchange, out -> {
+            if (usable.isPresent()) {
+                out.writeNumberField("usable_bytes", usable.getAsLong());
+            }
+            out.writeNumberField("replication_factor_min", settings.replicationMin());
+            out.writeNumberField("replication_factor_max", settings.replicationMax());
         });
     }
 }

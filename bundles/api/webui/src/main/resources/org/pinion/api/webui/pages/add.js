@@ -17,10 +17,11 @@
 import {get} from './api.js';
 import {button, dialog, h, icon, say, show} from './dom.js';
 import {contentPathIn, encodedPath} from './find.js';
-import {hasRole} from './identity.js';
+import {hasRole, may} from './identity.js';
 import {changedOptions, mergePin, pinForm} from './options.js';
 import {bytes, plainly, plural} from './text.js';
 import {upload} from './uploads.js';
+import {importBeside, isOffered} from './views.js';
 
 const MOST_FILES = 100_000;
 const TYPING_PAUSE_MILLIS = 200;
@@ -68,7 +69,11 @@ async function dropped(transfer) {
   return groups;
 }
 
-function chosen(list) {
+/**
+ * @param {Iterable<File>} list the files of an input
+ * @returns {import('./uploads.js').Files[]}
+ */
+export function chosen(list) {
   const folders = new Map();
   const groups = [];
   for (const file of list) {
@@ -76,10 +81,21 @@ function chosen(list) {
     if (!folder) {
       groups.push(group(file.name, [{path: file.name, file}], false));
     } else {
-      folders.set(folder, [...(folders.get(folder) ?? []), {path: file.webkitRelativePath, file}]);
+      folders.has(folder) || folders.set(folder, []);
+      folders.get(folder).push({path: file.webkitRelativePath, file});
     }
   }
   return [...groups, ...[...folders].map(([name, files]) => group(name, files, true))];
+}
+
+function isPublishable(groups) {
+  return groups.length === 1 && groups[0].isFolder && may('publish') && isOffered('#/names');
+}
+
+/** Offers to publish a single folder, and to add anything else. */
+async function publishOrAdd(groups) {
+  const names = isPublishable(groups) && await importBeside('#/names', 'publish.js').catch(() => null);
+  names ? names.openPublish(groups[0]) : openAdd(groups);
 }
 
 /* ---- the dialog ---- */
@@ -105,7 +121,11 @@ export function openAdd(first) {
   const form = pinForm([], zone, list, together, or);
   form.append(problem);
   const submit = button('Add', {kind: 'primary', type: 'submit', form: form.id});
-  const box = dialog('Add to the cluster', form, [button('Cancel', {onclick: () => box.close()}), submit]);
+  const publish = button('Publish instead', {kind: 'other', onclick: () => {
+    box.close();
+    publishOrAdd(groups);
+  }});
+  const box = dialog('Add to the cluster', form, [publish, button('Cancel', {onclick: () => box.close()}), submit]);
   box.classList.add('adding');
 
   const take = (more) => {
@@ -120,6 +140,7 @@ export function openAdd(first) {
           tell();
         }}))), groups.length > 50 && h('li', null, `and ${groups.length - 50} more`));
     zone.classList.toggle('slim', groups.length > 0);
+    publish.hidden = !isPublishable(groups);
     together.hidden = groups.length < 2;
     or.hidden = groups.length > 0;
     submit.disabled = groups.length === 0 && !cid.value.trim();
@@ -213,7 +234,7 @@ addEventListener('drop', async (event) => {
   cover.hidden = true;
   if (!document.querySelector('dialog[open]') && hasRole('add')) {
     try {
-      openAdd(await dropped(event.dataTransfer));
+      await publishOrAdd(await dropped(event.dataTransfer));
     } catch (error) {
       say(error.message, 'bad');
     }

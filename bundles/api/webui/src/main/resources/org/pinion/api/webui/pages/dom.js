@@ -156,7 +156,7 @@ export function dialog(title, content, actions) {
 export function confirm(title, text, action) {
   return new Promise((resolve) => {
     let answer = false;
-    const box = dialog(title, h('p', null, text), [
+    const box = dialog(title, text instanceof Node ? text : h('p', null, text), [
       button('Cancel', {onclick: () => box.close()}),
       button(action, {kind: 'danger', autofocus: true, onclick: () => {
         answer = true;

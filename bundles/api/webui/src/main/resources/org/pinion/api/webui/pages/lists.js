@@ -19,11 +19,14 @@
 
 import {ApiError, eachLine, send} from './api.js';
 import {button, confirm, dialog, h, icon, say, show} from './dom.js';
+import {hasRole} from './identity.js';
 import {count, plural, short} from './text.js';
 
 const SEPARATOR = '\x1e';
 const INCOMPLETE = 'The list is incomplete: the connection to the peer broke.';
 const MAX_PREVIEW_BYTES = 1 << 20;
+/** With the other headers, this many characters of CIDs fit into the smallest limit that a peer allows, 4 KiB. */
+const MAX_QUERY_LENGTH = 1800;
 const SHOWN_PINS = 5;
 const SHOWN_FAILURES = 100;
 const ROWS_PER_BLOB = 20_000;
@@ -48,6 +51,24 @@ export async function eachItem(path, query, signal, call, method = 'GET', body =
   if (!end || end.error) {
     throw end ? new ApiError(500, end.error) : new ApiError(0, INCOMPLETE);
   }
+}
+
+/**
+ * @param {string[]} cids
+ * @returns {string[][]} groups that each fit into a URL
+ */
+export function inGroups(cids) {
+  const groups = [];
+  let length = Infinity;
+  for (const cid of cids) {
+    length += cid.length + '&pin='.length;
+    if (length > MAX_QUERY_LENGTH) {
+      groups.push([]);
+      length = cid.length;
+    }
+    groups.at(-1).push(cid);
+  }
+  return groups;
 }
 
 /** All items of a list. */
@@ -247,7 +268,7 @@ function openImport(onChange) {
     }
   };
   const apply = async () => {
-    if (action.value === 'unpin' && !await confirm('Unpin the list', `This removes ${plural(changes, 'pin')} from the cluster.`, 'Unpin')) {
+    if (action.value === 'unpin' && !await confirm('Unpin the list', `This removes ${plural(changes, 'pin')} ${hasRole('manage') ? 'from the cluster, also for the users who own them' : 'of yours'}.`, 'Unpin')) {
       return;
     }
     submit.disabled = true;

@@ -27,7 +27,7 @@ function number(value) {
 }
 
 const KNOWN = {
-  freespace: ['Free space', bytes], pinqueue: ['Queued pins', number], numpin: ['Pins on each peer', number],
+  freespace: ['Unused storage of each peer', bytes], pinqueue: ['Queued pins', number], numpin: ['Pins on each peer', number],
 };
 
 function charts(history) {

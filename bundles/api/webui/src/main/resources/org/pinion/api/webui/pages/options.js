@@ -16,6 +16,7 @@
 
 import {send} from './api.js';
 import {h} from './dom.js';
+import {visibleMetadata} from './pin-metadata.js';
 import {isTime} from './text.js';
 
 /**
@@ -53,7 +54,7 @@ export function copiesOf({replication_factor_min: min, replication_factor_max: m
  * @returns {string}
  */
 function metadataText(pin) {
-  return Object.entries(pin?.metadata ?? {}).map(([key, value]) => `${key}=${value}`).join('\n');
+  return visibleMetadata(pin).map(([key, value]) => `${key}=${value}`).join('\n');
 }
 
 /**
@@ -113,7 +114,7 @@ export function changedOptions(form, pin) {
   // Entries are compared as text, so that one with a line break or an "=" in its key survives if it was not edited.
   let edited = `\n${metadata.value}\n`;
   const kept = {};
-  for (const [key, value] of Object.entries(pin?.metadata ?? {})) {
+  for (const [key, value] of visibleMetadata(pin)) {
     const entry = `\n${`${key}=${value}`.replace(/\r\n?/g, '\n')}\n`;
     if (edited.includes(entry)) {
       edited = edited.replace(entry, '\n');

@@ -21,21 +21,18 @@ import {h, show} from './dom.js';
 import {condense, eventRow, isNews} from './events.js';
 import {drawGraph} from './graph.js';
 import {beforePaint, events, listen} from './live.js';
+import {copiesOf} from './options.js';
 import {problemRow, reportsOf, withFailedPins} from './problems.js';
 import {redraw} from './redraw.js';
 import {bytes, count, plural} from './text.js';
+import {isOffered} from './views.js';
 
 const SHOWN_EVENTS = 6;
 
 function fact(label, href) {
   const value = h('b', {class: 'value'}, '–');
   const line = h('span', {class: 'line-of'});
-  return {value, line, element: h('a', {class: 'fact', href}, h('span', {class: 'label'}, label), value, line)};
-}
-
-/** The latest measurement; a stopped peer has none. */
-function last(series) {
-  return series.values.slice(-3).filter((value) => value !== null).at(-1);
+  return {value, line, element: h('a', {class: 'fact', href: isOffered(href) && href}, h('span', {class: 'label'}, label), value, line)};
 }
 
 function headline(peers, problems) {
@@ -55,17 +52,18 @@ async function missingForReadiness(signal) {
   return (await response?.json().catch(() => null))?.missing ?? [];
 }
 
+/** Shows how much new content fits, which is less than the sum of the disks because each pin has several copies. */
+function showSpace({value, line}, space) {
+  const {usable_bytes: usable, replication_factor_max: max} = space;
+  const copies = max < 0 ? 'copied to every peer' : `at ${copiesOf(space)} ${max === 1 ? 'copy' : 'copies'} each`;
+  value.textContent = usable === undefined ? '–' : bytes(usable);
+  line.textContent = usable === undefined ? 'no peer reports it' : `for pins ${copies}`;
+}
+
 function showHistory(facts, history) {
   const find = (name) => history.series.find((one) => one.name === name && !one.peer);
-  const free = history.series.filter((one) => one.name === 'freespace');
-  const spaces = free.map(last).filter((value) => value !== undefined);
-  facts.free.value.textContent = spaces.length ? bytes(spaces.reduce((sum, value) => sum + value, 0)) : '–';
   show(facts.pins.line, spark(find('pins')?.values ?? [], 0));
   show(facts.queued.line, spark(find('queued')?.values ?? [], 3));
-  if (free.length > 0) {
-    show(facts.free.line, spark(free[0].values.map((_, index) => free.every((one) => one.values[index] === null) ? null
-      : free.reduce((sum, one) => sum + (one.values[index] ?? 0), 0)), 1));
-  }
   const received = find('received');
   const sent = find('sent');
   if (received && sent) {
@@ -112,6 +110,8 @@ export function overview({root, signal}) {
   }, trouble);
 
   every(signal, 10, async () => showHistory(facts, await get('ui/api/history', {window: '1h'}, signal)));
+
+  every(signal, 10, async () => showSpace(facts.free, await get('ui/api/space', null, signal)));
 
   const seen = {peers: [], reports: [], failed: null};
   const showHealth = () => {

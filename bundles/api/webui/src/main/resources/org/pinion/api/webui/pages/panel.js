@@ -29,6 +29,7 @@ const REFRESH_SECONDS = 5;
  * @property {string} method
  * @property {string} path
  * @property {Record<string, unknown>} [query]
+ * @property {string} [needs] the least role; the button is hidden from lower ones
  * @property {string} [warning] asks for confirmation with this text
  * @property {string} [subject] the peer or pin that the confirmation names
  * @property {string} [done] reports success; by default the last message of the response does
@@ -41,7 +42,7 @@ const REFRESH_SECONDS = 5;
  * @returns {Action}
  */
 export function actionButtons(refresh) {
-  return (label, call) => button(label, {kind: 'small', onclick: async (event) => {
+  return (label, call) => button(label, {kind: 'small', 'data-needs': call.needs, onclick: async (event) => {
     const control = event.currentTarget;
     if (call.warning && !await confirm(`${label}${call.subject ? ` ${call.subject}` : ''}?`, call.warning, label)) {
       return;

@@ -47,7 +47,7 @@ export function stateProgress(peer) {
  * @returns {HTMLElement}
  */
 export function stateActions({peer, name, state, online}, action) {
-  const call = (verb, done, warning) => ({method: 'POST', path: `repair/peers/${encodeURIComponent(peer)}/${verb}`, subject: name, done, warning});
+  const call = (verb, done, warning) => ({needs: 'admin', method: 'POST', path: `repair/peers/${encodeURIComponent(peer)}/${verb}`, subject: name, done, warning});
   return actions(
       state === 'active' && online && action('Drain', call('drain', `${name} is draining`,
           'The peer gets no new copies, and its pins move to other peers. It keeps each copy until the new one is complete.')),

@@ -15,49 +15,20 @@
 /* Unpin, undo, retry and change, for one pin or for a selection. */
 
 import {eachLine, get, post, send} from './api.js';
-import {button, confirm, dialog, h, icon, say, show} from './dom.js';
-import {hasRole} from './identity.js';
-import {eachItem} from './lists.js';
+import {button, dialog, h, icon, say, show} from './dom.js';
+import {eachItem, inGroups} from './lists.js';
 import {changedOptions, mergePin, pinForm} from './options.js';
-import {plainly, plural, short} from './text.js';
+import {describePins, plainly, plural} from './text.js';
+import {confirmUnpin} from './unpin-dialog.js';
 
 /** @typedef {import('./options.js').Pin} Pin */
 /** @typedef {{pin: Pin, message: string}} Failure */
 
 const PARALLEL_REQUESTS = 4;
-/** With the other headers, this many characters of CIDs fit into the smallest limit that a peer allows, 4 KiB. */
-const MAX_QUERY_LENGTH = 1800;
-const TRASH_TIMEOUT_MILLIS = 2000;
 const MAX_LISTED_FAILURES = 20;
 
 /** Offers to undo the latest unpin. The pin list shows it. */
 export const undoBar = h('div', {class: 'undo', role: 'status', hidden: true});
-
-/**
- * @param {string[]} cids
- * @returns {string[][]} groups that each fit into a URL
- */
-export function inGroups(cids) {
-  const groups = [];
-  let length = Infinity;
-  for (const cid of cids) {
-    length += cid.length + '&pin='.length;
-    if (length > MAX_QUERY_LENGTH) {
-      groups.push([]);
-      length = cid.length;
-    }
-    groups.at(-1).push(cid);
-  }
-  return groups;
-}
-
-/**
- * @param {Pin[]} pins
- * @returns {string} the name of one pin, or the number of several
- */
-function describe(pins) {
-  return pins.length === 1 ? `“${pins[0].name || short(pins[0].cid)}”` : plural(pins.length, 'pin');
-}
 
 /**
  * @param {Pin[]} pins
@@ -94,33 +65,14 @@ function report(verb, pins, failures) {
   return pins.filter((pin) => !failed.has(pin));
 }
 
-/** @returns {Promise<'on' | 'off' | 'unknown'>} whether the peers keep unpinned content */
-async function trashState() {
-  try {
-    const {peers} = await get('trash', {limit: 1}, AbortSignal.timeout(TRASH_TIMEOUT_MILLIS));
-    const keeping = peers.filter((peer) => peer.retention_seconds > 0).length;
-    return keeping === peers.length ? 'on' : keeping === 0 ? 'off' : 'unknown';
-  } catch (error) {
-    return error.status === 404 ? 'off' : 'unknown';
-  }
-}
-
 /**
  * Unpins after a confirmation.
- * @param {Pin[]} pins
+ * @param {Pin[]} selected
  * @returns {Promise<Pin[]>} those that were unpinned
  */
-export async function unpin(pins) {
-  const isOwnOnly = !hasRole('manage');
-  const trash = isOwnOnly ? 'off' : await trashState();
-  const consequence = {
-    on: 'The content moves to the trash, so you can undo this.',
-    off: 'The trash is off, so this cannot be undone: the next garbage collection deletes the content.',
-    unknown: 'Not every peer has confirmed that its trash is on, so you may not be able to undo this.',
-  }[trash];
-  const warning = isOwnOnly
-    ? 'The cluster no longer keeps the content for you, and you cannot undo this.' : `This applies to every peer of the cluster. ${consequence}`;
-  if (!await confirm(`Unpin ${describe(pins)}?`, warning, 'Unpin')) {
+export async function unpin(selected) {
+  const {pins, mayUndo} = await confirmUnpin(selected);
+  if (pins.length === 0) {
     return [];
   }
   const results = [];
@@ -136,7 +88,7 @@ export async function unpin(pins) {
       .map((pin, index) => ({pin, message: results[index] ? results[index].error?.message : `${broken} Check whether it is still pinned.`}))
       .filter(({message}) => message));
   if (unpinned.length > 0) {
-    trash === 'off' ? say(`Unpinned ${describe(unpinned)}`) : offerUndo(unpinned);
+    mayUndo ? offerUndo(unpinned) : say(`Unpinned ${describePins(unpinned)}`);
   }
   return unpinned;
 }
@@ -150,7 +102,7 @@ function offerUndo(pins) {
     left.length > 0 ? offerUndo(left) : undoBar.hidden = true;
   }});
   undoBar.hidden = false;
-  show(undoBar, icon('trash'), h('span', {class: 'break'}, `Unpinned ${describe(pins)}.`), undo, h('a', {href: '#/maintenance/trash'}, 'Open the trash'),
+  show(undoBar, icon('trash'), h('span', {class: 'break'}, `Unpinned ${describePins(pins)}.`), undo, h('a', {href: '#/maintenance/trash'}, 'Open the trash'),
       button('Dismiss', {icon: 'close', only: true, kind: 'tiny', onclick: () => {
         undoBar.hidden = true;
       }}));
@@ -179,7 +131,7 @@ async function restore(pins) {
   }
   const restored = report('restored', pins, pins.filter(({cid}) => !results.get(cid)?.restored)
       .map((pin) => ({pin, message: results.get(pin.cid)?.message ?? 'It is not in the trash.'})));
-  restored.length > 0 && say(`Restored ${describe(restored)}`);
+  restored.length > 0 && say(`Restored ${describePins(restored)}`);
   return restored;
 }
 
@@ -190,7 +142,7 @@ async function restore(pins) {
  */
 export async function retry(pins) {
   const retried = report('retried', pins, await forEachPin(pins, ({cid}) => post(`pins/${cid}/recover`)));
-  retried.length > 0 && say(`Retrying ${describe(retried)} where needed`);
+  retried.length > 0 && say(`Retrying ${describePins(retried)} where needed`);
   return retried;
 }
 
@@ -209,7 +161,7 @@ export async function change(selected) {
   const form = pinForm(pin ? [pin] : selected);
   const problem = h('p', {class: 'wrong break', role: 'alert'});
   const save = button('Save', {kind: 'primary', type: 'submit', form: form.id});
-  const box = dialog(pin ? 'Change this pin' : `Change ${describe(selected)}`, form, [button('Cancel', {onclick: () => box.close()}), save]);
+  const box = dialog(pin ? 'Change this pin' : `Change ${describePins(selected)}`, form, [button('Cancel', {onclick: () => box.close()}), save]);
   form.append(problem);
   form.elements[0].focus();
   let changed = [];
@@ -225,7 +177,7 @@ export async function change(selected) {
         return;
       }
       changed = report('changed', selected, failures);
-      changed.length > 0 && say(pin ? 'Changed' : `Changed ${describe(changed)}`);
+      changed.length > 0 && say(pin ? 'Changed' : `Changed ${describePins(changed)}`);
     }
     box.close();
   });

@@ -17,12 +17,16 @@
 import {nameOf} from './cluster.js';
 import {button, copy, h, show} from './dom.js';
 import {fileIcon, kindOfName} from './file-types.js';
+import {me} from './identity.js';
+import {ownerLinks, versionBadge} from './owners.js';
+import {visibleMetadata} from './pin-metadata.js';
 import {ago, bytes, count, isTime, kind, moment, plainly, short, status} from './text.js';
 
 /** @typedef {import('./options.js').Pin} Pin */
 
 const MAX_DOTS = 12;
 const MAX_TAGS = 2;
+const MAX_OWNERS = 2;
 
 /**
  * @param {Pin['peer_map']} peers
@@ -59,21 +63,23 @@ export function reason(error) {
 /**
  * @param {Pin} pin
  * @param {HTMLElement} checkbox
+ * @param {import('./owners.js').Ownership | undefined} ownership
  * @returns {HTMLElement}
  */
-export function pinRow(pin, checkbox) {
+export function pinRow(pin, checkbox, ownership) {
   const {cid, name} = pin;
   const created = pin.created ?? pin.timestamp;
-  const tags = Object.entries(pin.metadata ?? {}).map(([key, value]) => `${key}=${value}`);
+  const tags = visibleMetadata(pin).map(([key, value]) => `${key}=${value}`);
   const row = h('tr', {'data-cid': cid},
       h('td', {class: 'pick'}, h('label', null, checkbox)),
       h('td', {class: 'main'}, h('div', null, fileIcon(kindOfName(name) ?? 'pin'), h('div', null,
-          h('a', {href: `#/pins/${cid}`, class: name ? 'name' : 'name none', title: name || null}, name || 'Unnamed'),
+          h('div', {class: 'named'}, h('a', {href: `#/pins/${cid}`, class: name ? 'name' : 'name none', title: name || null}, name || 'Unnamed'), versionBadge(ownership)),
           h('div', {class: 'byline'},
               h('span', {class: 'cid'}, h('code', {title: cid}, short(cid, 10, 6)),
                   button(`Copy CID of ${name || cid}`, {icon: 'copy', only: true, kind: 'tiny', onclick: () => copy(cid, 'CID')})),
               tags.slice(0, MAX_TAGS).map((tag) => h('span', {class: 'tag', title: tag}, tag)),
               tags.length > MAX_TAGS && h('span', {class: 'tag'}, `+${tags.length - MAX_TAGS}`))))),
+      me.sees_all_pins && h('td', {class: 'owner'}, ownerLinks(ownership, MAX_OWNERS)),
       h('td', {class: 'state'}, h('span', {class: 'waiting', 'aria-label': 'Loading'}, '···')),
       h('td', {class: 'size'}),
       h('td', {class: 'when', title: moment(created)}, isTime(created) ? ago(created) : '–'));

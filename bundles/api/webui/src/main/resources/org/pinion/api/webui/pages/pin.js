@@ -21,7 +21,9 @@ import {FileBrowser} from './file-browser.js';
 import {me} from './identity.js';
 import {events, listen} from './live.js';
 import {copiesOf, mergePin} from './options.js';
+import {ownerLinks, ownersWithVersions, versionBadge} from './owners.js';
 import {change, retry, unpin} from './pin-actions.js';
+import {placementOf, visibleMetadata} from './pin-metadata.js';
 import {moodOf, reason, replication} from './pin-row.js';
 import {findGateway, openShare} from './share.js';
 import {ago, bytes, isTime, kind, moment, plural, status} from './text.js';
@@ -56,15 +58,20 @@ function peerItem(id, peer, cid) {
 
 /**
  * @param {Pin & {mode: string, allocations: string[], origins: string[] | null, reference: string | null}} pin
+ * @param {import('./owners.js').Ownership | undefined} ownership
  * @returns {(HTMLElement | false)[]}
  */
-function details(pin) {
+function details(pin, ownership) {
+  const version = versionBadge(ownership);
   const definitions = (rows) => h('dl', null, rows.filter(Boolean).map(([name, value]) => h('div', {class: 'break'}, h('dt', null, name), h('dd', null, value))));
-  const metadata = Object.entries(pin.metadata ?? {});
+  const metadata = visibleMetadata(pin);
   return [
     definitions([
+      me.sees_all_pins && ['Owners', ownerLinks(ownership, Infinity)],
+      version && ['Version', version],
       ['Size', typeof pin.size === 'number' ? bytes(pin.size) : 'Not known yet'],
       ['Copies', copiesOf(pin)],
+      placementOf(pin) && ['Placement', placementOf(pin)],
       pin.allocations?.length && ['Allocated to', pin.allocations.map(nameOf).join(', ')],
       ['Created', moment(pin.timestamp)],
       ['Expires', isTime(pin.expire_at) ? moment(pin.expire_at) : 'Never'],
@@ -123,11 +130,11 @@ export function pin({root, signal, rest: [cid, ...path], query}) {
           h('p', {class: 'cid'}, h('code', {class: 'break'}, cid), button('Copy CID', {icon: 'copy', only: true, kind: 'tiny', onclick: () => copy(cid, 'CID')})), state), pinIt, actions),
       problem, layout);
 
-  const showPin = () => {
+  const showPin = (ownership) => {
     title.textContent = current ? current.name || 'Unnamed' : (me.sees_all_pins ? 'Not in the pin set' : 'Not among your pins');
     document.title = `${title.textContent} · Pinion`;
     browser.setName(current?.name ?? '');
-    show(facts, current ? details(current) : h('p', {class: 'quiet'}, 'If you pin this CID, the cluster fetches its content from the IPFS network.'));
+    show(facts, current ? details(current, ownership) : h('p', {class: 'quiet'}, 'If you pin this CID, the cluster fetches its content from the IPFS network.'));
     layout.hidden = false;
     pinIt.hidden = Boolean(current);
     actions.hidden = !current;
@@ -155,8 +162,10 @@ export function pin({root, signal, rest: [cid, ...path], query}) {
       }
       current = null;
     }
+    const owners = await ownersWithVersions(current && me.sees_all_pins ? [current.cid] : [], signal);
+    signal.throwIfAborted();
     state.hidden = false;
-    showPin();
+    showPin(owners.get(current?.cid));
     const impatience = isFirst && current && setTimeout(() => browser.open(), STATUS_WAIT_MILLIS);
     const info = await get(`pins/${encoded}`, {size: true, offline: true}, signal);
     clearTimeout(impatience);

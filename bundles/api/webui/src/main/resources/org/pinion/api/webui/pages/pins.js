@@ -14,15 +14,18 @@
 
 /* The pin list: search, filters, order and selection. */
 
-import {get} from './api.js';
 import {openAdd} from './add.js';
+import {get} from './api.js';
 import {every, learnNames} from './cluster.js';
 import {button, h, icon, show} from './dom.js';
 import {fileIcon} from './file-types.js';
 import {conditions, contentPathIn, encodedPath} from './find.js';
-import {eachItem, exportButton, importButton, list} from './lists.js';
+import {me} from './identity.js';
+import {eachItem, exportButton, importButton, inGroups, list} from './lists.js';
 import {listen} from './live.js';
-import {inGroups, undoBar} from './pin-actions.js';
+import {OPERATOR_ONLY, addOwnerChoices, ownerChoices, ownersWithVersions} from './owners.js';
+import {undoBar} from './pin-actions.js';
+import {hasInternalMetadata} from './pin-metadata.js';
 import {pinRow, updateRow} from './pin-row.js';
 import {PinSelection} from './pin-selection.js';
 import {ScrollingTable} from './scrolling-table.js';
@@ -85,12 +88,13 @@ function isWholeCid(text, signal) {
 function showList(root, query, signal) {
   const text = query.get('find') ?? '';
   const status = query.get('status') === 'queued' ? 'pinning,queued' : query.get('status') ?? '';
+  const owner = me.sees_all_pins ? query.get('owner') ?? '' : '';
   const hours = Number(query.get('hours')) || 0;
   const sort = ORDERS.find(([value]) => value === query.get('sort'))?.[0] ?? ORDERS[0][0];
   const isSortable = status !== UNDER_REPLICATED;
   const order = {key: isSortable ? sort.replace('-', '') : '', reverse: sort.startsWith('-')};
-  const wanted = {...conditions(text), ...(hours && {'created-after': new Date(Date.now() - hours * 3_600_000).toISOString()})};
-  const isFiltered = Boolean(text || status || hours);
+  const wanted = {...conditions(text), owner, ...(hours && {'created-after': new Date(Date.now() - hours * 3_600_000).toISOString()})};
+  const isFiltered = Boolean(text || status || hours || owner);
 
   const navigate = (name, value, control) => {
     const next = new URLSearchParams(query);
@@ -104,6 +108,8 @@ function showList(root, query, signal) {
       h('button', {type: 'button', id: `sort-${key}`, disabled: !isSortable, onclick: ({currentTarget}) =>
         navigate('sort', ORDERS.find(([value]) => value.endsWith(key) && value !== sort)[0], currentTarget)}, label, icon('down')));
 
+  const ownerFilter = me.sees_all_pins && select('Owner', 'owner', ownerChoices(owner), owner);
+  ownerFilter && addOwnerChoices(ownerFilter, signal);
   const total = h('span', {class: 'total'});
   const stale = h('button', {type: 'button', class: 'fresh', hidden: true, onclick: () => reload()}, 'Pins have changed. Refresh the list');
   const selection = new PinSelection(() => {
@@ -112,12 +118,16 @@ function showList(root, query, signal) {
   });
   const table = h('table', {class: 'pins', 'aria-label': 'Pins', onkeydown: (event) => event.key === 'Escape' && selection.clear()}, h('thead', null, h('tr', null,
       h('th', {scope: 'col', class: 'pick'}, h('label', null, selection.all)), column('Name', 'name', 'main'),
+      me.sees_all_pins && h('th', {scope: 'col', class: 'owner'}, 'Owners'),
       h('th', {scope: 'col', class: 'state'}, 'Copies'), column('Size', 'size', 'size'), column('Created', 'created', 'when'))));
   let statuses = Promise.resolve();
   const pages = new ScrollingTable(table, {
     load: async (cursor) => {
       const {found, next} = await loadPins({...wanted, ...cursor, size: true}, status, order, signal);
-      return {rows: found.map((pin) => pinRow(pin, selection.checkbox(pin))), next};
+      // The pins of one user come in that user's form, which has no marks.
+      const isShared = (pin) => me.sees_all_pins && (owner !== '' || hasInternalMetadata(pin));
+      const owners = await ownersWithVersions(found.filter(isShared).map(({cid}) => cid), signal);
+      return {rows: found.map((pin) => pinRow(pin, selection.checkbox(pin), isShared(pin) ? owners.get(pin.cid) : OPERATOR_ONLY)), next};
     },
     empty: () => emptyList(isFiltered),
     changed: () => {
@@ -139,13 +149,13 @@ function showList(root, query, signal) {
       h('div', {class: 'tools'},
           h('div', {class: 'chips', role: 'group', 'aria-label': 'Status'}, STATUSES.map(([value, label], index) =>
             h('button', {type: 'button', id: `status-${index}`, 'aria-pressed': String(value === status), onclick: ({target}) => navigate('status', value, target)}, label))),
-          select('Created', 'hours', AGES, hours ? String(hours) : ''), isSortable && select('Order', 'sort', ORDERS, sort)),
+          ownerFilter, select('Created', 'hours', AGES, hours ? String(hours) : ''), isSortable && select('Order', 'sort', ORDERS, sort)),
       undoBar, stale, selection.bar, h('section', {class: 'card flush'}, pages.above, table, pages.below));
   lastControl && document.getElementById(lastControl)?.focus();
   lastControl = '';
 
   // Pins fail again at every retry, so a list that may leave out failed pins would reload without end.
-  const listsAllFailures = () => status === 'error' && !text && !hours && table.querySelectorAll('tr[data-cid]').length < PAGE_SIZE;
+  const listsAllFailures = () => status === 'error' && !text && !hours && !owner && table.querySelectorAll('tr[data-cid]').length < PAGE_SIZE;
   const isUnlistedFailure = (event) => event.type === 'status_changed' && kind(event.status) === 'bad' &&
       listsAllFailures() && !table.querySelector(`tr[data-cid="${CSS.escape(event.cid)}"]`);
   let timer = 0;

@@ -81,7 +81,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'repair-blocked': {title: 'No peer can take a missing copy', advice: 'Add a peer, free some space, or lower the replication factor.', link: REPAIR},
   'drain-blocked': {title: 'A drain is blocked', advice: 'Add a peer, free some space, or lower the replication factor.', link: REPAIR},
   'guard-absent': {title: 'A guard is stopped, so requests are refused'},
-  'job-failing': {title: 'A background job keeps failing'},
+  'job-failing': {title: 'A background job keeps failing', link: ['Jobs', '#/maintenance/jobs']},
   'rebalance-incomplete': {title: 'The rebalance could not finish', link: STORAGE},
   'rebalance-held': {title: 'The rebalance is on hold', link: STORAGE},
   'placement-violated': {

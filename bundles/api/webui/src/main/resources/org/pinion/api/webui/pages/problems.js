@@ -18,6 +18,7 @@ import {nameOf} from './cluster.js';
 import {h, icon} from './dom.js';
 import {PROBLEM_TEXTS} from './problem-texts.js';
 import {ago, plural, sentence} from './text.js';
+import {isOffered} from './views.js';
 
 /** @typedef {{peer: string, code: string, text: string, since?: string}} Report what one peer says */
 /** @typedef {import('./problem-texts.js').ProblemText & {key: string, reports: Report[]}} Problem */
@@ -134,7 +135,7 @@ export function problemRow({key, title, advice, link, severe, reports}) {
   const several = reports.some((report) => report.peer !== reports[0].peer);
   return h('li', {class: 'problem', 'data-key': key, 'data-kind': severe ? 'bad' : 'warn'}, icon('warning'), h('div', null,
       h('b', null, title),
-      h('p', null, advice ?? sentence(reports[0].text), link && [' ', h('a', {href: link[1]}, link[0], icon('next'))]),
+      h('p', null, advice ?? sentence(reports[0].text), link && isOffered(link[1]) && [' ', h('a', {href: link[1]}, link[0], icon('next'))]),
       (since || details.length > 0) && h('div', {class: 'problem-foot'},
           since && h('time', {datetime: since}, ago(since)),
           details.length > 0 && h('details', null, h('summary', null, 'Details'), details.map((report) =>

@@ -17,6 +17,7 @@
 import {get, post} from './api.js';
 import {every} from './cluster.js';
 import {button, confirm, dialog, h, icon, say, show} from './dom.js';
+import {isOffered} from './views.js';
 
 /** @typedef {{description: string, allowed: string, default: string, applies: string, choices: string[]}} KeySchema */
 /**
@@ -193,7 +194,7 @@ export function settingsTab(signal, wanted) {
   const nothing = h('p', {class: 'empty', hidden: true}, 'No setting matches.');
   const search = h('input', {type: 'search', value: wanted, placeholder: 'Find a setting', 'aria-label': 'Find a setting', oninput: () => filter()});
   const hint = h('p', {class: 'quiet scope', hidden: true}, 'Changes apply to this peer only, and last until it restarts unless you save them. ',
-      h('a', {href: '#/system/policy'}, 'The cluster policy'), ' applies to all peers.');
+      isOffered('#/system/policy') && [h('a', {href: '#/system/policy'}, 'The cluster policy'), ' applies to all peers.']);
   const save = button('Save to service.json', {icon: 'save', hidden: true, onclick: () => post('ui/api/settings/save', {json: {}}).then((response) => {
     save.classList.remove('primary');
     report(response);

@@ -76,7 +76,7 @@ export async function findGateway(signal) {
  * @param {string} [kind] of the button
  * @returns {HTMLElement}
  */
-function copyField(label, value, kind) {
+export function copyField(label, value, kind) {
   return h('div', {class: 'copy-field'},
       h('label', null, label, h('input', {class: 'mono', readonly: true, value, onfocus: ({target}) => target.select()})),
       button('Copy', {icon: 'copy', kind, 'aria-label': `Copy ${label}`, onclick: () => copy(value, label)}));

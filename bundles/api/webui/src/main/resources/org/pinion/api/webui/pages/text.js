@@ -73,6 +73,14 @@ export function short(id, head = 8, tail = 6) {
   return id.length <= head + tail + 1 ? id : `${id.slice(0, head)}…${id.slice(-tail)}`;
 }
 
+/**
+ * @param {{cid: string, name: string}[]} pins
+ * @returns {string} the name of one pin, or the number of several
+ */
+export function describePins(pins) {
+  return pins.length === 1 ? `“${pins[0].name || short(pins[0].cid)}”` : plural(pins.length, 'pin');
+}
+
 const IDS = /\b(Qm[1-9A-HJ-NP-Za-km-z]{44}|baf[a-z2-7]{40,}|12D3Koo[1-9A-HJ-NP-Za-km-z]{45})\b/g;
 
 /** The names of peers by ID, as far as they are known. */

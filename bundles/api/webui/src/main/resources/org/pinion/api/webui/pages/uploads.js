@@ -113,33 +113,48 @@ async function nameAfterFile(job, {cid, already_pinned: wasPinned}) {
 }
 
 /**
- * Uses XMLHttpRequest, because fetch() does not report the progress of an upload.
  * @param {Upload} job
  * @returns {Promise<{cid: string, already_pinned?: boolean}>} the root
  */
-function transfer(job) {
+async function transfer(job) {
+  const stopping = new AbortController();
+  job.stop = () => stopping.abort();
+  const url = address(`add?${mergeParameters(job.options)}`, {'cid-version': 1, 'stream-channels': 'false', 'wrap-with-directory': job.wraps});
+  return (await sendFiles(url, job.files, job, stopping.signal)).at(-1);
+}
+
+/**
+ * Uses XMLHttpRequest, because fetch() does not report the progress of an upload.
+ * @param {URL} url
+ * @param {Files['files']} files
+ * @param {{bar: HTMLProgressElement, note: HTMLElement}} progress
+ * @param {AbortSignal} signal
+ * @returns {Promise<any>} the JSON of the response
+ */
+export function sendFiles(url, files, {bar, note}, signal) {
   return new Promise((resolve, reject) => {
+    signal.throwIfAborted();
     const body = new FormData();
-    job.files.forEach(({path, file}) => body.append('file', file, encodeURIComponent(path)));
+    files.forEach(({path, file}) => body.append('file', file, encodeURIComponent(path)));
     const request = new XMLHttpRequest();
-    request.open('POST', address(`add?${mergeParameters(job.options)}`, {'cid-version': 1, 'stream-channels': 'false', 'wrap-with-directory': job.wraps}));
+    request.open('POST', url);
     request.responseType = 'json';
     Object.entries(headers()).forEach(([name, value]) => request.setRequestHeader(name, value));
     request.upload.addEventListener('progress', (event) => {
-      job.bar.value = event.loaded / event.total;
-      job.note.textContent = event.loaded < event.total ? `${bytes(event.loaded)} of ${bytes(event.total)}` : 'Storing on the peers…';
+      bar.value = event.loaded / event.total;
+      note.textContent = event.loaded < event.total ? `${bytes(event.loaded)} of ${bytes(event.total)}` : 'Storing on the peers…';
     });
     request.addEventListener('load', () => {
       const {status, response} = request;
-      if (status === 200 && Array.isArray(response)) {
-        resolve(response.at(-1));
+      if (status === 200 && response) {
+        resolve(response);
       } else {
         reject(Object.assign(new Error(response?.message ?? `The peer responded with status ${status}.`), {status}));
       }
     });
     request.addEventListener('error', () => reject(new Error('The connection to the peer broke, or a file has changed since it was chosen.')));
     request.addEventListener('abort', () => reject(new Error('Stopped')));
-    job.stop = () => request.abort();
+    signal.addEventListener('abort', () => request.abort());
     request.send(body);
   });
 }
