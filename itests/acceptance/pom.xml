@@ -23,6 +23,11 @@
       <artifactId>org.pinion.itests.testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The second program that a test makes. -->
     <dependency>
       <groupId>org.pinion</groupId>

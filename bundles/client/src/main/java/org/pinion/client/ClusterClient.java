@@ -99,6 +99,11 @@ public final class ClusterClient extends ClusterTopics
         return new ContentCalls(http);
     }
 
+    /** The calls that search, sort and export the pin set. They use this client's connections. */
+    public PinListingCalls listings() {
+        return new PinListingCalls(http);
+    }
+
     /** The peer that answers. */
     @Override
     public PeerInfo id() {

@@ -1,3 +1,16 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.client;
 
 import java.io.IOException;
@@ -22,65 +35,74 @@ import org.pinion.spi.adder.AddSource;
  * errors.
  */
 public final class PublishingCalls {
-private final DocumentCalls calls;
+    private final DocumentCalls calls;
 
-PublishingCalls(DocumentCalls calls) { this.calls = calls; }
+    PublishingCalls(DocumentCalls calls) {
+        this.calls = calls;
+    }
 
     /** The names that the caller may see. */
     public List<Name> list() {
-return calls.request("GET", "/names").list(Name.class);
-}
+        return calls.request("GET", "/names").list(Name.class);
+    }
 
     /** One name. */
     public Name get(String name) {
-return calls.request("GET", "/names/{name}", name).one(Name.class);
-}
+        return calls.request("GET", "/names/{name}", name).one(Name.class);
+    }
 
     /** The versions of a name and the attempts to publish one, newest first. */
     public List<NameVersion> history(String name) {
-return calls.request("GET", "/names/{name}/versions", name).list(NameVersion.class);
-}
+        return calls.request("GET", "/names/{name}/versions", name).list(NameVersion.class);
+    }
 
     /**
      * Stores one directory or file for a new version. The content is not pinned until it is published.
      *
+     * @param options those with which it will be published
      * @param sender reads and sends the files on another thread than the caller's
      *
      * @throws IOException if the files cannot be read
      */
-    public NameUpload upload(String name, AddSource files, VersionRetention retention, Executor sender) throws IOException {
-return content(name, retention).upload(files, sender, NameUpload.class);
-}
+    public NameUpload upload(String name, AddSource files, PublishOptions options, Executor sender) throws IOException {
+        return content(name, options).upload(files, sender, NameUpload.class);
+    }
 
     /** As {@link #upload}, for one file that is a CAR archive. */
-    public NameUpload uploadCar(String name, AddSource archive, VersionRetention retention, Executor sender) throws IOException {
-return content(name, retention).with("car", true).upload(archive, sender, NameUpload.class);
-}
+    public NameUpload uploadCar(String name, AddSource archive, PublishOptions options, Executor sender)
+            throws IOException {
+        return content(name, options).with("car", true).upload(archive, sender, NameUpload.class);
+    }
 
     /** Pins content, and returns when it has its copies and the name points to it. */
-    public PublishProgress publish(String name, Cid content, PublishOptions options, Consumer<? super PublishProgress> progress) {
-return awaitSwitch(version(name, content, options), progress);
-}
+    public PublishProgress publish(
+            String name, Cid content, PublishOptions options, Consumer<? super PublishProgress> progress) {
+        return awaitSwitch(version(name, content, options), progress);
+    }
 
     /** Publishes an upload in the same way, and prefers the peers that have its blocks. */
-    public PublishProgress publish(NameUpload upload, PublishOptions options, Consumer<? super PublishProgress> progress) {
-DocumentRequest request = version(upload.name(), upload.cid(), options); return awaitSwitch(upload.allocations().isEmpty() ? request : request.with("holder", upload.allocations()), progress);
-}
+    public PublishProgress publish(
+            NameUpload upload, PublishOptions options, Consumer<? super PublishProgress> progress) {
+        DocumentRequest request = version(upload.name(), upload.cid(), options);
+        return awaitSwitch(
+                upload.allocations().isEmpty() ? request : request.with("holder", upload.allocations()), progress);
+    }
 
     /** Switches a name back to its previous version, unless the wait for its copies exceeds the timeout. */
     public PublishProgress rollBack(String name, Duration timeout, Consumer<? super PublishProgress> progress) {
-return awaitSwitch(reversal(name, timeout), progress);
-}
+        return awaitSwitch(reversal(name, timeout), progress);
+    }
 
     /** Switches a name back to a version such as {@code v2}, or to the version with that CID. */
-    public PublishProgress rollBack(String name, String version, Duration timeout, Consumer<? super PublishProgress> progress) {
-return awaitSwitch(reversal(name, timeout).with("cid", version), progress);
-}
+    public PublishProgress rollBack(
+            String name, String version, Duration timeout, Consumer<? super PublishProgress> progress) {
+        return awaitSwitch(reversal(name, timeout).with("cid", version), progress);
+    }
 
     /** Stops publishing a name and releases its versions; its key stays. */
     public CommandResult remove(String name) {
-return calls.request("DELETE", "/names/{name}", name).one(CommandResult.class);
-}
+        return calls.request("DELETE", "/names/{name}", name).one(CommandResult.class);
+    }
 
     /**
      * Makes a private key, as {@code ipfs key export} writes it, the primary key of a name.
@@ -88,24 +110,42 @@ return calls.request("DELETE", "/names/{name}", name).one(CommandResult.class);
      * @param sequence the last sequence that the key signed, in case the network does not have its record; or 0
      */
     public ImportedNameKey importKey(String name, NameKeyFile key, long sequence) {
-return calls.request("POST", "/names/{name}/key", name).with("sequence", sequence).send(key, ImportedNameKey.class);
-}
+        return calls.request("POST", "/names/{name}/key", name)
+                .with("sequence", sequence)
+                .send(key, ImportedNameKey.class);
+    }
 
     /** The private key of a name. Do not log it. */
     public ExportedNameKey exportKey(String name, KeyFormat format) {
-return calls.request("POST", "/names/{name}/key/export", name).with("format", format.text()).one(ExportedNameKey.class);
-}
+        return calls.request("POST", "/names/{name}/key/export", name)
+                .with("format", format.text())
+                .one(ExportedNameKey.class);
+    }
 
     /** Deletes the key of a removed name; its address is lost for good. */
     public CommandResult removeKey(String name) {
-return calls.request("DELETE", "/names/{name}/key", name).one(CommandResult.class);
-}
+        return calls.request("DELETE", "/names/{name}/key", name).one(CommandResult.class);
+    }
 
-private DocumentRequest content(String name, VersionRetention retention) { return calls.request("POST", "/names/{name}/content", name).with(retention.query); }
+    private DocumentRequest content(String name, PublishOptions options) {
+        return calls.request("POST", "/names/{name}/content", name)
+                .with(options.storage)
+                .requiringSupportOf(PublishOptions.NEWER_PARAMETERS);
+    }
 
-private DocumentRequest version(String name, Cid content, PublishOptions options) { return calls.request("POST", "/names/{name}/versions", name).with("cid", content).with(options.query); }
+    private DocumentRequest version(String name, Cid content, PublishOptions options) {
+        return calls.request("POST", "/names/{name}/versions", name)
+                .with("cid", content)
+                .with(options.storage)
+                .with(options.publication)
+                .requiringSupportOf(PublishOptions.NEWER_PARAMETERS);
+    }
 
-private DocumentRequest reversal(String name, Duration timeout) { return calls.request("POST", "/names/{name}/rollback", name).with("wait-timeout", timeout); }
+    private DocumentRequest reversal(String name, Duration timeout) {
+        return calls.request("POST", "/names/{name}/rollback", name).with("wait-timeout", timeout);
+    }
 
-private static PublishProgress awaitSwitch(DocumentRequest request, Consumer<? super PublishProgress> progress) { return request.await(PublishProgress.class, PublishProgress::switched, progress); }
+    private static PublishProgress awaitSwitch(DocumentRequest request, Consumer<? super PublishProgress> progress) {
+        return request.await(PublishProgress.class, PublishProgress::switched, progress);
+    }
 }

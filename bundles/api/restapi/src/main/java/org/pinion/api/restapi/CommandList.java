@@ -13,17 +13,16 @@
  */
 package org.pinion.api.restapi;
 
-import static org.pinion.spi.endpoint.ApiSchema.BOOLEAN;
-import static org.pinion.spi.endpoint.ApiSchema.OBJECT;
-import static org.pinion.spi.endpoint.ApiSchema.STRING;
 import static org.pinion.spi.endpoint.ApiSchema.arrayOf;
-import static org.pinion.spi.endpoint.ApiSchema.choice;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
+import org.pinion.json.document.Documents;
+import org.pinion.json.model.commands.CommandDescription;
+import org.pinion.json.model.commands.CommandDescription.CommandColumn;
+import org.pinion.json.model.commands.CommandDescription.CommandExample;
+import org.pinion.json.model.commands.CommandDescription.CommandParameter;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -35,36 +34,6 @@ import org.pinion.spi.endpoint.Permission;
 
 /** Publishes the commands that endpoints declare, because {@code ipfs-cluster-ctl} runs in another process. */
 public final class CommandList {
-    private static final ApiSchema PARAMETER = OBJECT.field("name", STRING)
-            .field("in", choice("path", "query"))
-            .field("type", STRING)
-            .field("format", STRING)
-            .field("repeated", BOOLEAN)
-            .field("required", BOOLEAN)
-            .field("default", STRING)
-            .field("choices", arrayOf(STRING))
-            .field("description", STRING)
-            .named("CommandParameter");
-    private static final ApiSchema COLUMNS =
-            arrayOf(OBJECT.field("title", STRING).field("field", STRING));
-    private static final ApiSchema COMMAND = OBJECT.field("words", STRING)
-            .field("summary", STRING)
-            .field("method", STRING)
-            .field("path", STRING)
-            .field("response", choice("json", "lines", "none"))
-            .field("arguments", arrayOf(STRING))
-            .field("parameters", arrayOf(PARAMETER))
-            .field("columns", COLUMNS)
-            .field("terminal_columns", COLUMNS)
-            .field("template", STRING)
-            .field("description", STRING)
-            .field("examples", arrayOf(OBJECT.field("line", STRING).field("remark", STRING)))
-            .field("aliases", arrayOf(STRING))
-            .field("alias_of", STRING)
-            .named("Command");
-
-    private record Column(String title, String field) {}
-
     private CommandList() {}
 
     static List<Declaration<EndpointRegistry>> declarations() {
@@ -72,79 +41,70 @@ public final class CommandList {
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
                 .callerScoped()
-                .response(Payload.json(arrayOf(COMMAND)))
+                .response(() -> Payload.json(
+                        arrayOf(Documents.schema(CommandDescription.class).named("Command"))))
                 .jsonOf((registry, call) -> list(registry.endpoints())));
     }
 
     /** The command of an endpoint that has one, as its item of {@code GET /commands} on one line. */
     public static String json(Endpoint endpoint) {
-        JsonBuffer out = new JsonBuffer(1024);
-        JsonValues.write(out, describe(endpoint, endpoint.command().orElseThrow()));
-        return StandardCharsets.UTF_8.decode(out.view()).toString();
+        CommandDescription item =
+                describe(endpoint, endpoint.command().orElseThrow().words());
+        return new String(Documents.toJson(item), StandardCharsets.UTF_8);
     }
 
     /** Each alias is also an item of its own, because earlier releases of ctl do not read {@code aliases}. */
-    private static List<Map<String, Object>> list(List<Endpoint> endpoints) {
-        List<Map<String, Object>> items = new ArrayList<>();
-        for (Endpoint endpoint : endpoints) {
-            endpoint.command().ifPresent(command -> {
-                Map<String, Object> item = describe(endpoint, command);
-                items.add(item);
-                for (String alias : command.aliases()) {
-                    Map<String, Object> copy = new LinkedHashMap<>(item);
-                    copy.putAll(Map.of("words", alias, "aliases", List.of(), "alias_of", command.words()));
-                    items.add(copy);
-                }
-            });
-        }
-        return items;
+    private static List<CommandDescription> list(List<Endpoint> endpoints) {
+        return endpoints.stream()
+                .filter(endpoint -> endpoint.command().isPresent())
+                .flatMap(endpoint ->
+                        endpoint.command().orElseThrow().spellings().stream().map(words -> describe(endpoint, words)))
+                .toList();
     }
 
-    private static Map<String, Object> describe(Endpoint endpoint, EndpointCommand command) {
+    private static CommandDescription describe(Endpoint endpoint, String words) {
+        EndpointCommand command = endpoint.command().orElseThrow();
         Payload response = endpoint.response();
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("words", command.words());
-        json.put("summary", endpoint.summary());
-        json.put("method", endpoint.method());
-        json.put("path", endpoint.path());
-        json.put("response", response.isNone() ? "none" : response.isLines() ? "lines" : "json");
-        json.put("arguments", command.arguments());
-        json.put(
-                "parameters",
-                endpoint.parameters().stream().map(CommandList::describe).toList());
-        json.put("columns", columns(command, false));
-        json.put("terminal_columns", columns(command, true));
-        json.put("template", command.template());
-        json.put("description", command.description());
-        json.put("examples", command.examples());
-        json.put("aliases", command.aliases());
-        json.put("alias_of", "");
-        return json;
+        boolean isAlias = !words.equals(command.words());
+        return new CommandDescription(
+                words,
+                endpoint.summary(),
+                endpoint.method(),
+                endpoint.path(),
+                response.isNone() ? "none" : response.isLines() ? "lines" : "json",
+                command.arguments(),
+                endpoint.parameters().stream().map(CommandList::describe).toList(),
+                columns(command, false),
+                columns(command, true),
+                command.template(),
+                command.description(),
+                command.examples().stream()
+                        .map(example -> new CommandExample(example.line(), example.remark()))
+                        .toList(),
+                isAlias ? List.of() : command.aliases(),
+                isAlias ? command.words() : "");
     }
 
-    private static Map<String, Object> describe(Parameter parameter) {
+    private static CommandParameter describe(Parameter parameter) {
         ApiSchema schema = CheckedCall.itemSchema(parameter);
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", parameter.name());
-        json.put("in", parameter.location());
-        json.put("type", schema.type().isEmpty() ? "string" : schema.type());
-        json.put("format", schema.keywords().getOrDefault("format", ""));
-        json.put("repeated", parameter.schema().type().equals("array"));
-        json.put("required", parameter.required());
-        json.put("default", schema.keywords().getOrDefault("default", "").toString());
-        json.put(
-                "choices",
+        return new CommandParameter(
+                parameter.name(),
+                parameter.location().name().toLowerCase(Locale.ROOT),
+                schema.type().isEmpty() ? "string" : schema.type(),
+                schema.keywords().getOrDefault("format", "").toString(),
+                parameter.schema().type().equals("array"),
+                parameter.required(),
+                schema.keywords().getOrDefault("default", "").toString(),
                 schema.keywords().get("enum") instanceof List<?> choices
                         ? choices.stream().map(String::valueOf).toList()
-                        : List.of());
-        json.put("description", parameter.description());
-        return json;
+                        : List.of(),
+                parameter.description());
     }
 
-    private static List<Column> columns(EndpointCommand command, boolean terminalOnly) {
+    private static List<CommandColumn> columns(EndpointCommand command, boolean terminalOnly) {
         return command.columns().stream()
                 .filter(column -> column.terminalOnly() == terminalOnly)
-                .map(column -> new Column(column.title(), column.field()))
+                .map(column -> new CommandColumn(column.title(), column.field()))
                 .toList();
     }
 }
