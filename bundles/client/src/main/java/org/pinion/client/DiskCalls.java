@@ -1,3 +1,16 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.client;
 
 import java.util.List;
@@ -9,34 +22,42 @@ import org.pinion.json.model.disks.DiskStatus;
  * {@link ClusterTopics} for threads and errors.
  */
 public final class DiskCalls {
-private final DocumentCalls calls;
+    private final DocumentCalls calls;
 
-DiskCalls(DocumentCalls calls) { this.calls = calls; }
+    DiskCalls(DocumentCalls calls) {
+        this.calls = calls;
+    }
 
     /** The disks with their states and space. */
     public List<DiskStatus> list() {
-return calls.request("GET", "/disks").list(DiskStatus.class);
-}
+        return calls.request("GET", "/disks").list(DiskStatus.class);
+    }
 
     /** Adds a disk on which blocks may take the whole file system, or ends its drain. */
     public CommandResult add(String folder) {
-return calls.request("POST", "/disks").with("folder", folder).one(CommandResult.class);
-}
+        return calls.request("POST", "/disks").with("folder", folder).one(CommandResult.class);
+    }
 
     /** Adds a disk with a capacity, or changes its capacity. */
     public CommandResult add(String folder, long capacityBytes) {
-return calls.request("POST", "/disks").with("folder", folder).with("capacity", capacityBytes).one(CommandResult.class);
-}
+        return calls.request("POST", "/disks")
+                .with("folder", folder)
+                .with("capacity", capacityBytes)
+                .one(CommandResult.class);
+    }
 
     /** Begins to move the blocks of a disk to the peer's other disks. */
     public CommandResult drain(String folder) {
-return calls.request("POST", "/disks/drain").with("folder", folder).one(CommandResult.class);
-}
+        return calls.request("POST", "/disks/drain").with("folder", folder).one(CommandResult.class);
+    }
 
     /**
      * Removes a drained or failed disk; {@code force} gives up the blocks of a failed one that are not repaired yet.
      */
     public CommandResult remove(String folder, boolean force) {
-return calls.request("DELETE", "/disks").with("folder", folder).with("force", force).one(CommandResult.class);
-}
+        return calls.request("DELETE", "/disks")
+                .with("folder", folder)
+                .with("force", force)
+                .one(CommandResult.class);
+    }
 }

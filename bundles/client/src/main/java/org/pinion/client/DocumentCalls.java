@@ -58,6 +58,8 @@ public final class DocumentCalls {
         return http.stream(method, target, in -> in.document(line));
     }
 
-/** Begins a request to a route as it is declared, with the values of its path variables. */
-DocumentRequest request(String method, String route, Object... variables) { return new DocumentRequest(http, method, route, variables); }
+    /** Begins a request to a route as it is declared, with the values of its path variables. */
+    DocumentRequest request(String method, String route, Object... variables) {
+        return new DocumentRequest(http, method, route, variables);
+    }
 }

@@ -1,3 +1,16 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.client;
 
 import java.time.Instant;
@@ -14,69 +27,93 @@ import org.pinion.spi.flow.Cursor;
  * and errors.
  */
 public final class TrashCalls {
-private final DocumentCalls calls;
+    private final DocumentCalls calls;
 
-TrashCalls(DocumentCalls calls) { this.calls = calls; }
+    TrashCalls(DocumentCalls calls) {
+        this.calls = calls;
+    }
 
     /** At most {@code limit} pins, latest unpin first. */
     public TrashListing list(TrashQuery filter, int limit) {
-return calls.request("GET", "/trash").with(filter.query).with("limit", limit).one(TrashListing.class);
-}
+        return calls.request("GET", "/trash")
+                .with(filter.query)
+                .with("limit", limit)
+                .one(TrashListing.class);
+    }
 
     /** Pins content again with its former options, and passes on the result for each pin. */
     public void restore(List<Cid> pins, RestoreOptions options, Consumer<? super TrashRestoreResult> each) {
-restoring(QueryString.EMPTY.with("pin", pins), options).forEach(each);
-}
+        restoring(QueryString.EMPTY.with("pin", pins), options).forEach(each);
+    }
 
     /** Restores the pins that match a query, which needs at least one condition. */
     public void restore(TrashQuery filter, RestoreOptions options, Consumer<? super TrashRestoreResult> each) {
-restoring(filter.query, options).forEach(each);
-}
+        restoring(filter.query, options).forEach(each);
+    }
 
     /** Removes pins from the trash of every peer for good. Fails if a peer did not respond. */
     public List<TrashEmptyResult> remove(List<Cid> pins) {
-return calls.request("DELETE", "/trash").with("pin", pins).list(TrashEmptyResult.class);
-}
+        return calls.request("DELETE", "/trash").with("pin", pins).list(TrashEmptyResult.class);
+    }
 
     /** Removes all pins from the trash of every peer for good. Fails if a peer did not respond. */
     public List<TrashEmptyResult> empty() {
-return calls.request("DELETE", "/trash").list(TrashEmptyResult.class);
-}
+        return calls.request("DELETE", "/trash").list(TrashEmptyResult.class);
+    }
 
-private Cursor<TrashRestoreResult> restoring(QueryString selection, RestoreOptions options) { return calls.request("POST", "/trash/restore").with(selection).with(options.query).cursor(TrashRestoreResult.class); }
+    private Cursor<TrashRestoreResult> restoring(QueryString selection, RestoreOptions options) {
+        return calls.request("POST", "/trash/restore")
+                .with(selection)
+                .with(options.query)
+                .cursor(TrashRestoreResult.class);
+    }
 
     /** The conditions that a pin in the trash has to meet. Immutable. */
-public static final class TrashQuery {
+    public static final class TrashQuery {
         /** Every pin. */
-public static final TrashQuery ALL = new TrashQuery(QueryString.EMPTY);
+        public static final TrashQuery ALL = new TrashQuery(QueryString.EMPTY);
 
-private final QueryString query;
+        private final QueryString query;
 
-private TrashQuery(QueryString query) { this.query = query; }
+        private TrashQuery(QueryString query) {
+            this.query = query;
+        }
 
         /** Only pins that were unpinned since this time. */
-public TrashQuery withSince(Instant time) { return new TrashQuery(query.with("since", time)); }
+        public TrashQuery withSince(Instant time) {
+            return new TrashQuery(query.with("since", time));
+        }
 
         /** Only pins that were unpinned until this time. */
-public TrashQuery withUntil(Instant time) { return new TrashQuery(query.with("until", time)); }
+        public TrashQuery withUntil(Instant time) {
+            return new TrashQuery(query.with("until", time));
+        }
 
         /** Only pins whose name contains this text. */
-public TrashQuery withName(String text) { return new TrashQuery(query.with("name", text)); }
-}
+        public TrashQuery withName(String text) {
+            return new TrashQuery(query.with("name", text));
+        }
+    }
 
     /** How pins are restored. Immutable. */
-public static final class RestoreOptions {
+    public static final class RestoreOptions {
         /** Restores the pins of which a copy is left. */
-public static final RestoreOptions DEFAULT = new RestoreOptions(QueryString.EMPTY);
+        public static final RestoreOptions DEFAULT = new RestoreOptions(QueryString.EMPTY);
 
-private final QueryString query;
+        private final QueryString query;
 
-private RestoreOptions(QueryString query) { this.query = query; }
+        private RestoreOptions(QueryString query) {
+            this.query = query;
+        }
 
         /** Whether to restore a pin even if no copy is left. */
-public RestoreOptions withForce(boolean force) { return new RestoreOptions(query.with("force", force)); }
+        public RestoreOptions withForce(boolean force) {
+            return new RestoreOptions(query.with("force", force));
+        }
 
         /** Whether to report what would be restored, and change nothing. */
-public RestoreOptions withDryRun(boolean dryRun) { return new RestoreOptions(query.with("dry-run", dryRun)); }
-}
+        public RestoreOptions withDryRun(boolean dryRun) {
+            return new RestoreOptions(query.with("dry-run", dryRun));
+        }
+    }
 }

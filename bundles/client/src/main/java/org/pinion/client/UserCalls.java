@@ -1,3 +1,16 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.client;
 
 import org.pinion.json.model.CommandResult;
@@ -7,32 +20,38 @@ import org.pinion.spi.flow.Cursor;
 
 /** Lists, adds and removes users. See {@link ClusterTopics} for threads and errors. */
 public final class UserCalls {
-private final DocumentCalls calls;
+    private final DocumentCalls calls;
 
-UserCalls(DocumentCalls calls) { this.calls = calls; }
+    UserCalls(DocumentCalls calls) {
+        this.calls = calls;
+    }
 
     /** The users that have not been removed. */
     public Cursor<User> list() {
-return calls.request("GET", "/users").cursor(User.class);
-}
+        return calls.request("GET", "/users").cursor(User.class);
+    }
 
     /** Adds a user, who can then be given tokens. Fails with 409 if the name is or was in use. */
     public CommandResult add(String name) {
-return calls.request("POST", "/users/{name}", name).one(CommandResult.class);
-}
+        return calls.request("POST", "/users/{name}", name).one(CommandResult.class);
+    }
 
     /** Adds a user under the name of a removed one, with that user's pins and quota but not their tokens. */
     public CommandResult addReusingName(String name) {
-return calls.request("POST", "/users/{name}", name).with("reuse-name", true).one(CommandResult.class);
-}
+        return calls.request("POST", "/users/{name}", name)
+                .with("reuse-name", true)
+                .one(CommandResult.class);
+    }
 
     /** Removes a user and revokes their tokens; their pins stay. */
     public RemovedUser remove(String name) {
-return remove(name, false);
-}
+        return remove(name, false);
+    }
 
     /** As {@link #remove(String)}; with {@code force}, even if no administrator's token is left. */
     public RemovedUser remove(String name, boolean force) {
-return calls.request("DELETE", "/users/{name}", name).with("force", force).one(RemovedUser.class);
-}
+        return calls.request("DELETE", "/users/{name}", name)
+                .with("force", force)
+                .one(RemovedUser.class);
+    }
 }
