@@ -146,6 +146,7 @@ class OwnRestoreTest extends OwnersFixture {
 
         cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(31));
         assertThat(listing(ALICE)).contains("No pins found");
+        cluster.settle();
         // A start reads the reminders without waiting for the hourly round.
         a.process().stop(Feature.REQUESTS);
         a.process().start(Feature.REQUESTS);
