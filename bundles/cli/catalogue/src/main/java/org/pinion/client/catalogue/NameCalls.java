@@ -117,7 +117,7 @@ final class NameCalls {
     private RuntimeException explained(ApiException e) {
         return NO_ROUTE.contains(e.code())
                         && !e.isAbsentFeature()
-                        && !String.valueOf(e.getMessage()).contains("\"name ")
+                        && !String.valueOf(e.getMessage()).contains("\"name")
                 ? call.failed(
                         "",
                         "this peer does not publish names: it is a peer of IPFS Cluster or of an earlier Pinion, or it is still starting")
