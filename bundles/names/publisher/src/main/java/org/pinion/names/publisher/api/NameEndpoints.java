@@ -261,11 +261,12 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
         String name = history.name();
         NameVersion live = history.live().orElseThrow(() -> NamePublisher.unknown(name));
         boolean isChosen = !call.text("cid").isEmpty();
+        // The 404 has the spelling that NamePublisher.unknown explains.
         NameVersion target = (isChosen ? chosen(call, history) : history.previous())
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND,
                         name + " has no " + (isChosen ? "version " + call.text("cid") : "earlier version")
-                                + "; \"names history " + name + "\" lists its versions"));
+                                + "; \"name history  " + name + "\" lists its versions"));
         if (!history.kept().contains(target.cid()) && !pins.isPinned(target.cid())) {
             throw new HttpStatusException(
                     409,
