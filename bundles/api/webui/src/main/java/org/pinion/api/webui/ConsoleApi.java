@@ -72,7 +72,7 @@ record ConsoleApi(HttpApi rest, List<Route> routes) implements HttpApi, BrowserA
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
         return switch (route == null ? "" : route.name()) {
-            case "Overview", "Members" -> Requirement.scoped(Permission.READ);
+            case "Overview", "Members", "Views" -> Requirement.scoped(Permission.READ);
             case "History", "Stuck", "Owners", "Space" -> Requirement.unscoped(Permission.READ);
             default -> HttpApi.super.requirement(route, request);
         };
