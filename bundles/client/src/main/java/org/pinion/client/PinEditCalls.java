@@ -14,13 +14,9 @@
 package org.pinion.client;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
@@ -37,7 +33,7 @@ import org.pinion.spi.cluster.PinMerger;
  */
 public final class PinEditCalls {
     private final HttpTransport http;
-    private final Set<String> supported = ConcurrentHashMap.newKeySet();
+    private final DeclaredParameters declared;
 
     /**
      * A pin as it was written.
@@ -53,6 +49,7 @@ public final class PinEditCalls {
 
     PinEditCalls(HttpTransport http) {
         this.http = http;
+        this.declared = new DeclaredParameters(http);
     }
 
     /** As {@link ClusterClient#pin}, with the options that this has replaced. */
@@ -106,38 +103,12 @@ public final class PinEditCalls {
      * @param ability completes "this peer cannot" in the error
      */
     public void requireParameter(String route, String parameter, String ability) {
-        String key = route + "?" + parameter;
-        if (!supported.contains(key) && !parameters(route).contains(parameter)) {
+        if (!declared.contains("POST", route, parameter)) {
             throw new ApiException(
                     0,
                     "this peer cannot " + ability
                             + ", so nothing was changed; use a peer with the current release of Pinion");
         }
-        supported.add(key);
-    }
-
-    private List<String> parameters(String route) {
-        try {
-            return http.one("GET", "/openapi.json", in -> namesAt(in, List.of("paths", route, "post", "parameters")));
-        } catch (ApiException e) {
-            if (e.code() != 404) {
-                throw e;
-            }
-            return List.of();
-        }
-    }
-
-    private static List<String> namesAt(JsonIn in, List<String> keys) throws IOException {
-        if (keys.isEmpty()) {
-            return in.list(() -> ApiRecords.field(in, "name"));
-        }
-        List<String> names = new ArrayList<>();
-        in.exactObject(key -> {
-            if (key.equals(keys.get(0))) {
-                names.addAll(namesAt(in, keys.subList(1, keys.size())));
-            }
-        });
-        return names;
     }
 
     private static JsonIn.Field readingReplaced(JsonIn in, Map<String, String> replaced) {

@@ -30,9 +30,11 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.json.document.Document;
 import org.pinion.spi.Pin;
 
 class DocumentedExampleTest {
+    private static final Path PAGE = Path.of("../../docs/develop/java-client.md");
     private static final String BEGIN = "```java\n";
     private static final String STATUS =
             "{\"cid\":\"bafkqaaa\",\"name\":\"notes\",\"created\":\"0001-01-01T00:00:00Z\",\"peer_map\":{}}\n";
@@ -42,7 +44,7 @@ class DocumentedExampleTest {
 
     @Test
     void theExampleOfThePageAboutTheClientCompilesAndRuns() throws Exception {
-        String page = Files.readString(Path.of("../../docs/develop/java-client.md"));
+        String page = Files.readString(PAGE);
         int start = page.indexOf(BEGIN) + BEGIN.length();
         String code = page.substring(start, page.indexOf("```", start));
         String pin = "{\"cid\":\"bafkqaaa\",\"type\":\"pin\",\"name\":\"notes\",\"max_depth\":-1}";
@@ -56,11 +58,27 @@ class DocumentedExampleTest {
         }
     }
 
+    @Test
+    void theExampleOfTheTopicsCompiles() throws Exception {
+        String page = Files.readString(PAGE);
+        int start = page.lastIndexOf(BEGIN) + BEGIN.length();
+        String code = """
+                import org.pinion.client.*;
+                import org.pinion.spi.access.Role;
+                public class Example {
+                    public static void main(String[] args) {}
+                    static void use(ClusterClient cluster) { %s }
+                }
+                """.formatted(page.substring(start, page.indexOf("```", start)));
+
+        assertThat(run(Files.writeString(folder.resolve("Example.java"), code))).isEmpty();
+    }
+
     private String run(Path source) throws Exception {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         StringJoiner path = new StringJoiner(File.pathSeparator);
-        for (Class<?> type : List.of(ClusterClient.class, Multiaddr.class, Pin.class)) {
+        for (Class<?> type : List.of(ClusterClient.class, Multiaddr.class, Pin.class, Document.class)) {
             path.add(Path.of(type.getProtectionDomain()
                             .getCodeSource()
                             .getLocation()
