@@ -28,6 +28,11 @@
       <artifactId>org.pinion.client</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.json</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The second program that a test makes. -->
     <dependency>
       <groupId>org.pinion</groupId>

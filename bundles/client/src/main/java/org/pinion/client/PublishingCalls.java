@@ -71,7 +71,10 @@ public final class PublishingCalls {
     /** As {@link #upload}, for one file that is a CAR archive. */
     public NameUpload uploadCar(String name, AddSource archive, PublishOptions options, Executor sender)
             throws IOException {
-        return content(name, options).with("car", true).upload(archive, sender, NameUpload.class);
+        return content(name, options)
+                .with("car", true)
+                .requiringSupportOf(List.of("car"))
+                .upload(archive, sender, NameUpload.class);
     }
 
     /** Pins content, and returns when it has its copies and the name points to it. */
