@@ -27,13 +27,14 @@ import org.pinion.spi.TrackerStatus;
  * @param id what to go on behind, see {@link ClusterClient#events}
  * @param type {@code pin_added}, {@code pin_removed}, {@code status_changed}, {@code peer_up}, {@code peer_down},
  *     {@code alert}; {@code reset}: events before this one are lost, so lists have to be read again; {@code cut}: the same,
- *     and the stream ends. A type with a dot is published by a bundle; only its {@code at} is read
+ *     and the stream ends. A type with a dot is published by a bundle; only its {@code at} and {@code message} are read
  * @param at when it happened; null with {@code reset} and {@code cut}
  * @param pin of {@code pin_added}, which also stands for a change, and of {@code pin_removed}
  * @param peer of {@code peer_up}, {@code peer_down} and {@code status_changed}
  * @param status of {@code status_changed}
  * @param alert of {@code alert}
  * @param reason of {@code reset} and {@code cut}; empty with all others
+ * @param message the event as a sentence for people; may be empty, as from an earlier release
  */
 public record ClusterEvent(
         String id,
@@ -43,7 +44,21 @@ public record ClusterEvent(
         @Nullable PeerId peer,
         @Nullable StatusChange status,
         @Nullable Alert alert,
-        String reason) {
+        String reason,
+        String message) {
+    /** An event without a message. */
+    public ClusterEvent(
+            String id,
+            String type,
+            @Nullable Instant at,
+            @Nullable Pin pin,
+            @Nullable PeerId peer,
+            @Nullable StatusChange status,
+            @Nullable Alert alert,
+            String reason) {
+        this(id, type, at, pin, peer, status, alert, reason, "");
+    }
+
     /**
      * What a peer does about a CID from now on.
      *

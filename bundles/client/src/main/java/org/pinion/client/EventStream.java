@@ -116,10 +116,11 @@ public final class EventStream implements Cursor<ClusterEvent> {
             String error = "";
             int attempts;
             String reason = "";
+            String message = "";
         };
         json.object(field -> {
             // the fields of a bundle's own event may have the names of ours, with other types
-            switch (type.indexOf('.') < 0 || field.equals("at") ? field : "") {
+            switch (type.indexOf('.') < 0 || field.equals("at") || field.equals("message") ? field : "") {
                 case "at" -> it.at = json.time();
                 case "pin" -> it.pin = PinRecords.pin(json);
                 case "peer" -> it.peer = json.peer();
@@ -128,6 +129,7 @@ public final class EventStream implements Cursor<ClusterEvent> {
                 case "status" -> it.status = TrackerStatus.ofText(json.text());
                 case "error" -> it.error = json.text();
                 case "attempt_count" -> it.attempts = (int) json.number();
+                case "message" -> it.message = json.text();
                 case "reason" -> it.reason = json.text();
                 default -> {}
             }
@@ -135,7 +137,7 @@ public final class EventStream implements Cursor<ClusterEvent> {
         Cid cid = it.cid;
         ClusterEvent.StatusChange status =
                 cid == null ? null : new ClusterEvent.StatusChange(cid, it.status, it.error, it.attempts);
-        return new ClusterEvent(lastId, type, it.at, it.pin, it.peer, status, it.alert, it.reason);
+        return new ClusterEvent(lastId, type, it.at, it.pin, it.peer, status, it.alert, it.reason, it.message);
     }
 
     private @Nullable String line() throws IOException {

@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.client.FailedPinCalls.FailureQuery;
@@ -118,6 +119,14 @@ class ClusterTopicsTest {
         assertThatThrownBy(() -> client.webhooks().list())
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("GET /webhooks");
+    }
+
+    @Test
+    void anEventOfABundleHasItsSentence() {
+        answer = RawServer.json("event: trash.restored\ndata: {\"pin\":1,\"message\":\"restored 1 pin\"}\n\n");
+        assertThat(client.events(Set.of(), "").take(1))
+                .extracting(ClusterEvent::message)
+                .containsExactly("restored 1 pin");
     }
 
     private static RawServer.Answer notFound(String text) {

@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -62,6 +61,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyFormat;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
@@ -137,6 +137,8 @@ class JavaClientTest {
                                 .writeValueAsBytes(Map.of(
                                         "issuer",
                                         url(""),
+                                        "keys",
+                                        List.of(),
                                         "jwks_uri",
                                         url("/keys"),
                                         "authorization_endpoint",
@@ -146,10 +148,10 @@ class JavaClientTest {
             }
         });
         outside.start();
-        peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(
-                        TestCluster.SECRET,
-                        json -> json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s"));
+        peer = new TestPeer("peer", folder.resolve("peer")).init(TestCluster.SECRET, json -> {
+            json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s");
+            json.withObject("/maintenance/trash").put("retention", "24h");
+        });
         peer.changeConfiguration(json ->
                 json.withObject("/consensus/crdt").putArray("trusted_peers").add(peer.id()));
         peer.with("CLUSTER_USERS_INITIALTOKEN", TOKEN).start();
@@ -332,7 +334,7 @@ class JavaClientTest {
 
     @Test
     void contentIsBlockedAndAllowedAgain() {
-        String rule = "/ipfs/bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku";
+        String rule = "/ipfs/bafkreibm6jg3ux5qumhcn2b3flc3tyu6dmlb4xa7u5bf44yegnrjhc4yeq";
         client.denylist().add(List.of(rule), "order 1 & 2");
         assertThat(client.denylist().list().take(ALL))
                 .extracting(DenylistRule::reason)
@@ -436,11 +438,11 @@ class JavaClientTest {
         assertThat(client.scrub().pause(self).state()).isEqualTo("paused");
         assertThat(client.scrub().status(self).pausedUntil()).isNotNull();
         assertThat(client.scrub().damage()).isEmpty();
-        client.jobs().pause("repair.control", LIMIT);
-        assertThat(client.jobs().resume("repair.control").message()).contains("runs again");
+        client.jobs().pause("trash.expiry", LIMIT);
+        assertThat(client.jobs().resume("trash.expiry").message()).contains("runs again");
         assertThat(client.jobs().list(self).peers().get(0).jobs())
                 .extracting(JobState::name)
-                .contains("repair.control");
+                .contains("trash.expiry");
     }
 
     @Test
@@ -498,8 +500,7 @@ class JavaClientTest {
 
     /** A CID that contains its content. */
     private static Cid inline(String text) {
-        return Cid.parse("f015500%02x%s"
-                .formatted(text.length(), HexFormat.of().formatHex(text.getBytes(StandardCharsets.US_ASCII))));
+        return Cid.v1(Cid.RAW, Multihash.identity(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static Cid pinned(String name) {
