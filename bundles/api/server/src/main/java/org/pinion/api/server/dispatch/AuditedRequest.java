@@ -81,8 +81,10 @@ final class AuditedRequest extends Callback.Nested {
         RequestOutcome outcome = exchange.outcome();
         int status = outcome.status();
         String target = outcome.target();
+        // An event stream lasts until its credential ends, which an issuer's does every few minutes.
+        boolean refused = (status == 401 || status == 403) && !exchange.hasStreamedEvents();
         // A handler that names a target has acted on it, as when readers revoke their own tokens.
-        if (!subject.always && target == null && status != 401 && status != 403) {
+        if (!subject.always && target == null && !refused) {
             return;
         }
         String message = outcome.message();

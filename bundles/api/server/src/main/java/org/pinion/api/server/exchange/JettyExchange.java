@@ -55,6 +55,7 @@ public final class JettyExchange implements Exchange {
     private final RequestOutcome outcome = new RequestOutcome();
     private boolean revoked;
     private boolean finished;
+    private volatile boolean isEventStream;
     private @Nullable Runnable onEventStream;
     private volatile @Nullable Runnable ending;
     private @Nullable Tokens tokens;
@@ -182,8 +183,11 @@ public final class JettyExchange implements Exchange {
     public Exchange header(String name, String value) {
         refuseCommitted();
         writer.header(name, value);
-        if (onEventStream != null && value.startsWith("text/event-stream")) {
-            onEventStream.run();
+        if (value.startsWith("text/event-stream")) {
+            isEventStream = true;
+            if (onEventStream != null) {
+                onEventStream.run();
+            }
         }
         return this;
     }
@@ -227,6 +231,11 @@ public final class JettyExchange implements Exchange {
     public void caller(Caller identified, @Nullable Tokens source) {
         caller = identified;
         tokens = source;
+    }
+
+    /** Whether the handler has begun a stream of server-sent events. */
+    public boolean hasStreamedEvents() {
+        return isEventStream && writer.status() < 400;
     }
 
     /** Sets what runs when the handler begins a stream of server-sent events. */
