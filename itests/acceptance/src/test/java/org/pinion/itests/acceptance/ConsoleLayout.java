@@ -53,8 +53,10 @@ final class ConsoleLayout {
     private ConsoleLayout() {}
 
     static void setWidth(Browser browser, int width) {
-        browser.driver().executeCdpCommand("Emulation.setDeviceMetricsOverride",
-                Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+        browser.driver()
+                .executeCdpCommand(
+                        "Emulation.setDeviceMetricsOverride",
+                        Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", false));
     }
 
     /** The words of the page's first table that span several lines. */

@@ -121,7 +121,8 @@ class ConsoleTest {
                     .as(view)
                     .isEqualTo(0L);
         }
-        assertThat(browser.find("aside nav").getText().lines()).containsExactly("Overview", "Pins", "Names", "Peers", "More");
+        assertThat(browser.find("aside nav").getText().lines())
+                .containsExactly("Overview", "Pins", "Names", "Peers", "More");
         browser.control("More").click();
         browser.control("Metrics").click();
         browser.awaitText("main h1", "Metrics");
@@ -334,8 +335,11 @@ class ConsoleTest {
         browser.run("const kept = JSON.parse(localStorage['pinion.session:/']); kept.refreshAt = 1;"
                 + "localStorage['pinion.session:/'] = JSON.stringify(kept)");
         browser.show("peers");
-        browser.await("the token is renewed", () -> browser.run(
-                "return JSON.parse(localStorage['pinion.session:/']).refreshAt > Date.now() + 3600000 ? '' : 'not yet'").toString());
+        browser.await(
+                "the token is renewed",
+                () -> browser.run(
+                                "return JSON.parse(localStorage['pinion.session:/']).refreshAt > Date.now() + 3600000 ? '' : 'not yet'")
+                        .toString());
         browser.control("Sign out").click();
         browser.awaitText("dialog h1", "Sign in");
     }

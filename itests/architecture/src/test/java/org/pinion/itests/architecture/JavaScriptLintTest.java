@@ -17,7 +17,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.io.TempDir;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.NodePackages;
 import org.pinion.itests.testkit.Program;
 
@@ -81,7 +81,8 @@ class JavaScriptLintTest {
 
     @Test
     void aContributedViewThatMisusesASharedModuleIsRefused(@TempDir Path folder) throws IOException {
-        Path script = Files.createDirectories(folder.resolve("OSGI-INF/console")).resolve("new.js");
+        Path script =
+                Files.createDirectories(folder.resolve("OSGI-INF/console")).resolve("new.js");
         Files.writeString(script, "import {hasRole} from '../identity.js';\nhasRole(1);\n");
 
         Program.Result result = typecheck(script.toString());
@@ -91,7 +92,8 @@ class JavaScriptLintTest {
     }
 
     private static Program.Result typecheck(String... scripts) {
-        List<String> command = new ArrayList<>(List.of("node", INSTALLED.resolve("typecheck.mjs").toString()));
+        List<String> command = new ArrayList<>(
+                List.of("node", INSTALLED.resolve("typecheck.mjs").toString()));
         command.addAll(List.of(scripts));
         return Program.run(Map.of(), Bundles.ROOT, InputStream.nullInputStream(), command);
     }

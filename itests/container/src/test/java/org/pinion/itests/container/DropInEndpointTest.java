@@ -196,7 +196,8 @@ class DropInEndpointTest {
         try (Builder builder = new Builder()) {
             builder.setClasspath(new File[] {Program.bundle("org.pinion.spi").toFile()});
             Jar content = new Jar(classes.toFile());
-            Jar resources = new Jar(Path.of("samples", name, "src/main/resources").toFile());
+            Jar resources =
+                    new Jar(Path.of("samples", name, "src/main/resources").toFile());
             builder.addClose(resources);
             content.addAll(resources);
             builder.setJar(content);

@@ -338,7 +338,9 @@ class AccessControlTest {
             assertThat(rest(events)).contains("200 OK");
             upload.getOutputStream().write(0);
             assertThat(rest(upload)).contains("read 1");
-            assertThat(nextEntry().action()).as("the stream's end is no refusal").isEqualTo("Upload");
+            assertThat(nextEntry().action())
+                    .as("the stream's end is no refusal")
+                    .isEqualTo("Upload");
         }
     }
 

@@ -13,25 +13,14 @@
  */
 package org.pinion.api.webui;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
-import java.util.zip.GZIPOutputStream;
-import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
@@ -71,11 +60,24 @@ final class Pages {
     List<Route> routes() {
         return List.of(
                 new Route("Views", "GET", "/ui/api/views", this::views),
-                new Route("Console", "GET", "/ui", Access.ANYONE, exchange -> answer(exchange, ConsoleFiles.OWN, START)),
-                new Route("ConsoleFile", "GET", "/ui/{name}", Access.ANYONE,
-                        exchange -> answer(exchange, ConsoleFiles.OWN, exchange.request().variable("name"))),
-                new Route("ContributedFile", "GET", "/ui/{bundle}/{name}", Access.ANYONE,
-                        exchange -> answer(exchange, exchange.request().variable("bundle"), exchange.request().variable("name"))));
+                new Route(
+                        "Console", "GET", "/ui", Access.ANYONE, exchange -> answer(exchange, ConsoleFiles.OWN, START)),
+                new Route(
+                        "ConsoleFile",
+                        "GET",
+                        "/ui/{name}",
+                        Access.ANYONE,
+                        exchange -> answer(
+                                exchange, ConsoleFiles.OWN, exchange.request().variable("name"))),
+                new Route(
+                        "ContributedFile",
+                        "GET",
+                        "/ui/{bundle}/{name}",
+                        Access.ANYONE,
+                        exchange -> answer(
+                                exchange,
+                                exchange.request().variable("bundle"),
+                                exchange.request().variable("name"))));
     }
 
     /** Each descriptor is sent as a string, so that a malformed one costs only its own views. */
@@ -89,7 +91,9 @@ final class Pages {
                 out.writeStringField("name", owner);
                 try {
                     ConsoleFiles.Content descriptor = files.find(owner, ConsoleFiles.DESCRIPTOR);
-                    out.writeStringField("descriptor", descriptor == null ? "[]" : new String(descriptor.plain(), StandardCharsets.UTF_8));
+                    out.writeStringField(
+                            "descriptor",
+                            descriptor == null ? "[]" : new String(descriptor.plain(), StandardCharsets.UTF_8));
                 } catch (IOException e) {
                     out.writeStringField("error", e.toString());
                 }
@@ -102,7 +106,8 @@ final class Pages {
     private CompletionStage<Void> answer(Exchange exchange, String owner, String name) throws IOException {
         ConsoleFiles.Content page = files.find(owner, name);
         if (page == null) {
-            throw new ClusterException(ErrorCode.NOT_FOUND, "the console has no file " + (owner.isEmpty() ? name : owner + "/" + name));
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND, "the console has no file " + (owner.isEmpty() ? name : owner + "/" + name));
         }
         exchange.header("ETag", page.tag())
                 .header("Cache-Control", "no-cache")
@@ -113,7 +118,10 @@ final class Pages {
                 .header("Referrer-Policy", "no-referrer")
                 .header("Cross-Origin-Opener-Policy", "same-origin")
                 .header("Cross-Origin-Resource-Policy", "same-origin");
-        if (exchange.request().header("if-none-match").filter(page.tag()::equals).isPresent()) {
+        if (exchange.request()
+                .header("if-none-match")
+                .filter(page.tag()::equals)
+                .isPresent()) {
             exchange.status(304);
             return CompletableFuture.completedFuture(null);
         }

@@ -40,7 +40,8 @@ record SignInOffer(boolean required, boolean passwords, boolean tokens, boolean 
      * @param hasAuthorization whether a proxy has added a credential to the request; the console sends none
      */
     static SignInOffer of(Authentication mode, boolean passwords, List<String> inUse, boolean hasAuthorization) {
-        boolean closed = passwords || mode == Authentication.REQUIRED || (mode == Authentication.AUTO && !inUse.isEmpty());
+        boolean closed =
+                passwords || mode == Authentication.REQUIRED || (mode == Authentication.AUTO && !inUse.isEmpty());
         return new SignInOffer(
                 closed && !hasAuthorization && SHIPPED.containsAll(inUse),
                 passwords,

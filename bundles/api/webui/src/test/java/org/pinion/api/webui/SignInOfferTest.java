@@ -27,20 +27,26 @@ class SignInOfferTest {
         SignInOffer nothing = new SignInOffer(false, false, false, false);
 
         assertThat(SignInOffer.of(AUTO, false, List.of(), false)).isEqualTo(nothing);
-        assertThat(SignInOffer.of(NONE, false, List.of("tokens", "oidc"), false)).isEqualTo(nothing);
+        assertThat(SignInOffer.of(NONE, false, List.of("tokens", "oidc"), false))
+                .isEqualTo(nothing);
     }
 
     @Test
     void onlyWhatIsInUseIsOffered() {
         assertThat(SignInOffer.of(NONE, true, List.of(), false)).isEqualTo(new SignInOffer(true, true, false, false));
-        assertThat(SignInOffer.of(AUTO, false, List.of("tokens"), false)).isEqualTo(new SignInOffer(true, false, true, false));
-        assertThat(SignInOffer.of(AUTO, false, List.of("oidc"), false)).isEqualTo(new SignInOffer(true, false, false, true));
-        assertThat(SignInOffer.of(REQUIRED, false, List.of(), false)).isEqualTo(new SignInOffer(true, false, false, false));
+        assertThat(SignInOffer.of(AUTO, false, List.of("tokens"), false))
+                .isEqualTo(new SignInOffer(true, false, true, false));
+        assertThat(SignInOffer.of(AUTO, false, List.of("oidc"), false))
+                .isEqualTo(new SignInOffer(true, false, false, true));
+        assertThat(SignInOffer.of(REQUIRED, false, List.of(), false))
+                .isEqualTo(new SignInOffer(true, false, false, false));
     }
 
     @Test
     void noSignInIsDemandedWhereAProxyMayIdentifyTheUser() {
         assertThat(SignInOffer.of(AUTO, true, List.of(), true).required()).isFalse();
-        assertThat(SignInOffer.of(AUTO, false, List.of("tokens", "proxy-header"), false).required()).isFalse();
+        assertThat(SignInOffer.of(AUTO, false, List.of("tokens", "proxy-header"), false)
+                        .required())
+                .isFalse();
     }
 }
