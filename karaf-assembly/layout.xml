@@ -51,6 +51,16 @@
       <arg value="${dist}" />
     </java>
 
+    <delete dir="${dist}/lib/programs/commands" />
+    <java sourcefile="src/main/build/CommandFiles.java" fork="true" failonerror="true">
+      <jvmarg value="-XX:TieredStopAtLevel=1" />
+      <classpath>
+        <fileset dir="${dist}" includes="system/org/pinion/**/*.jar" />
+        <fileset dir="${dist}" includes="lib/boot/*.jar,system/**/*.jar" excludes="system/org/pinion/**" />
+      </classpath>
+      <arg value="${dist}" />
+    </java>
+
     <!-- A program's class path is the manifest of one small jar; paths in it are relative to that jar. Ours come first, as
          who looks for a provider opens one jar after the other. -->
     <pathconvert property="programs.path" pathsep=" " dirsep="/">
