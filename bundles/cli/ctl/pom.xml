@@ -29,9 +29,5 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
   </dependencies>
 </project>

@@ -20,8 +20,8 @@ here=$(cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 root=$here/../../../../..
 packages=$target/packages
 stage=$target/stage
-client='.*/system/(com/fasterxml|com/google/protobuf|info/picocli|io/netty|org/bouncycastle|org/slf4j)/.*'
-client+='|.*/org\.pinion\.(cli\.catalogue|cli\.ctl|client|ipld\.dag|ipld\.multiformats|json|libp2p\.api|libp2p\.host|spi)/.*'
+client='.*/system/(com/fasterxml|com/google/protobuf|io/netty|org/bouncycastle|org/slf4j)/.*'
+client+='|.*/org\.pinion\.(cli\.catalogue|cli\.ctl|client|common|ipld\.dag|ipld\.multiformats|json|libp2p\.api|libp2p\.host|spi)/.*'
 rm -rf "$packages" "$stage"
 mkdir -p "$packages" "$stage"
 
@@ -42,6 +42,9 @@ mkdir -p "$completions"
 for program in ipfs-cluster-ctl ipfs-cluster-service; do
     "$distribution/bin/$program" completion bash >"$completions/$program"
 done
+mkdir -p "$target"/share/{zsh/vendor-completions,fish/vendor_completions.d}
+"$distribution/bin/ipfs-cluster-ctl" completion zsh >"$target/share/zsh/vendor-completions/_ipfs-cluster-ctl"
+"$distribution/bin/ipfs-cluster-ctl" completion fish >"$target/share/fish/vendor_completions.d/ipfs-cluster-ctl.fish"
 
 cp "$distribution/../pinion-$version.tar.gz" "$packages/"
 

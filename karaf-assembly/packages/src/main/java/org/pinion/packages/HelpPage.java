@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * @param blocks the lines of each block, by its heading, without the margin
  */
 record HelpPage(Map<String, List<String>> blocks) {
-    private static final Pattern HEADING = Pattern.compile("([A-Z ]+):");
+    private static final Pattern HEADING = Pattern.compile("([A-Z][A-Z -]*):");
     private static final Pattern ROW = Pattern.compile("(\\S.*?) {2,}(\\S.*)");
     private static final String MARGIN = "   ";
 
@@ -101,5 +101,10 @@ record HelpPage(Map<String, List<String>> blocks) {
             }
         }
         return rows;
+    }
+
+    /** The rows of all blocks of commands, of which a program may have one for each task. */
+    List<Row> commands() {
+        return blocks.keySet().stream().filter(heading -> heading.endsWith("COMMANDS")).flatMap(heading -> rows(heading).stream()).toList();
     }
 }

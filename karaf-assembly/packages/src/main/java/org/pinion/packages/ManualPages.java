@@ -73,7 +73,7 @@ public final class ManualPages {
     }
 
     private void commands(List<String> words) throws IOException {
-        for (HelpPage.Row row : help(words).rows("COMMANDS")) {
+        for (HelpPage.Row row : help(words).commands()) {
             if (row.name().startsWith("help")) {
                 continue;
             }

@@ -62,8 +62,10 @@ class ManualPagesTest {
             USAGE:
                $name command
 
-            COMMANDS:
+            SIGN-IN COMMANDS:
                greet    Say hello
+
+            OTHER COMMANDS:
                help, h  Show help
 
             GLOBAL OPTIONS:

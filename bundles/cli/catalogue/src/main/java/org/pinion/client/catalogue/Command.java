@@ -155,4 +155,9 @@ public record Command<C extends CommandRun>(
         arguments.forEach(argument -> usage.append(' ').append(argument.shown()));
         return usage.toString();
     }
+
+    /** This command with another action. */
+    public Command<C> withAction(Action<C> other) {
+        return new Command<>(path, arguments, summary, description, examples, options, other, aliases);
+    }
 }

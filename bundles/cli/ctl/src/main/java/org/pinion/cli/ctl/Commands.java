@@ -13,99 +13,78 @@
  */
 package org.pinion.cli.ctl;
 
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.pinion.client.ClusterClient;
-import org.pinion.client.catalogue.Catalogue;
-import org.pinion.client.catalogue.ClientRun;
-import org.pinion.client.catalogue.Command;
-import org.pinion.client.catalogue.Command.Example;
-import org.pinion.client.catalogue.ContributedCommand;
-import org.pinion.client.command.Option;
-
-/** The catalogue, and the commands that only this program has. */
+import java.util.LinkedHashSet;
+/** The commands that this program knows without a peer: the catalogue, its own, and those of the distribution's bundles. */
 final class Commands {
-    /** Lists the others, and is not shown among them, as in the reference. */
-    static final String LIST = "commands";
+    private static final String LIST = "commands";
 
-    private static final Option HELP = Option.flag("show help", "help", "h");
+    /** The first words of the commands that only this program has. */
+    private static final List<String> OWN = List.of("login", "logout", "contexts", Completion.NAME, LIST);
 
-    private Commands() {}
+    private final @Nullable Path distribution;
 
-    static List<String> topLevel() {
-        List<String> all = new ArrayList<>(Catalogue.topLevel());
-        all.addAll(List.of("login", "logout", ContextCommands.GROUP, Completion.NAME));
-        return all;
+    /** Without a distribution, the commands of all bundles have to come from the peer. */
+    Commands(@Nullable Path distribution) {
+        this.distribution = distribution;
     }
 
-    static boolean isGroup(String name) {
-        return name.equals(ContextCommands.GROUP) || Catalogue.group(name) != null;
-    }
-
-    static String summary(String name) {
-        String group = name.equals(ContextCommands.GROUP) ? ContextCommands.SUMMARY : Catalogue.group(name);
-        return group == null ? beginningWith(name).get(0).summary() : group;
-    }
-
-    /** The members of a group, or the command of that name. */
-    static List<? extends Command<? super ClientRun>> beginningWith(String name) {
-        return switch (name) {
+    /** The commands with logic of their own whose path or alias has that first word. It reads no file. */
+    List<? extends Command<? super ClientRun>> builtIn(String first) {
+        return switch (first) {
             case Completion.NAME -> List.of(Completion.command());
-            case "login", "logout", ContextCommands.GROUP ->
-                ContextCommands.all().stream()
-                        .filter(command -> command.group().equals(name))
-                        .toList();
             case LIST -> List.of(list());
-            default -> Catalogue.beginningWith(name);
+            default -> OWN.contains(first)
+                    ? ContextCommands.all().stream().filter(command -> command.group().equals(first)).toList()
+                    : Catalogue.beginningWith(first);
         };
     }
 
-    private static Command<ClientRun> list() {
+    /** All commands whose path or alias has that first word. */
+    List<Command<? super ClientRun>> beginningWith(String first) {
+        List<Command<? super ClientRun>> all = new ArrayList<>(builtIn(first));
+        if (distribution != null) {
+            all.addAll(new ShippedCommands(distribution).beginningWith(first));
+        }
+        return all;
+    }
+
+    /** Every command once, those of the catalogue's groups first. */
+    List<Command<?>> all() {
+        Set<String> words = new LinkedHashSet<>(Catalogue.topLevel());
+        if (distribution != null) {
+            words.addAll(new ShippedCommands(distribution).firstWords());
+        }
+        words.addAll(OWN);
+        List<Command<?>> all = new ArrayList<>();
+        for (String first : words) {
+            beginningWith(first).stream().filter(command -> command.group().equals(first)).forEach(all::add);
+        }
+        return all;
+    }
+
+    /** Whether a run sends requests to the peer that the global options choose. The others work with a broken context file. */
+    static boolean needsPeer(Command<?> command, Options parsed) {
+        return !OWN.contains(command.group()) || parsed.flag("contributed");
+    }
+
+    private Command<ClientRun> list() {
         return new Command<>(
                 LIST,
                 List.of(),
                 "List all commands",
                 "",
                 List.of(
-                        Example.of("{}", "lists the built-in commands, one per line"),
-                        Example.of("{} --contributed", "lists the commands that bundles on the peer contribute")),
-                List.of(Option.flag("list the commands that bundles on the peer contribute instead", "contributed")),
-                call -> call.output()
-                        .raw(
-                                call.flag("contributed")
-                                        ? Help.contributed(contributed(call.client()))
-                                        : Help.commands()));
+                        Example.of("{}", "lists the commands of this program, one per line"),
+                        Example.of("{} --contributed", "lists the commands of the peer's bundles, including third-party ones")),
+                List.of(Option.flag("ask the peer for the commands of its bundles instead", "contributed")),
+                call -> call.output().raw(call.flag("contributed") ? Help.contributed(contributed(call.client())) : Help.commands(all())));
     }
 
     /** Requests the commands that bundles on the peer contribute, without those whose words this program takes. */
     static List<Command<ClientRun>> contributed(ClusterClient client) {
         return ContributedCommand.fetch(client).stream()
                 .map(ContributedCommand::toCommand)
-                .filter(command -> !List.of(LIST, Completion.NAME, "help", "h").contains(command.group()))
+                .filter(command -> !OWN.contains(command.group()) && !Selection.isHelp(command.group()))
                 .toList();
-    }
-
-    static List<Command<?>> all() {
-        List<Command<?>> all = new ArrayList<>();
-        topLevel().forEach(name -> all.addAll(beginningWith(name)));
-        all.add(list());
-        return all;
-    }
-
-    /** The options of a command, and the one that all have. */
-    static List<Option> options(Command<?> command) {
-        List<Option> options = new ArrayList<>(command.options());
-        options.add(HELP);
-        return options;
-    }
-
-    static @Nullable Command<? super ClientRun> find(String path) {
-        for (Command<? super ClientRun> command : beginningWith(path.split(" ", 2)[0])) {
-            if (command.path().equals(path)) {
-                return command;
-            }
-        }
-        return null;
     }
 }

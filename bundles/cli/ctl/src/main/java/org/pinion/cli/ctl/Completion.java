@@ -13,80 +13,33 @@
  */
 package org.pinion.cli.ctl;
 
-import java.nio.file.Path;
-import java.util.List;
-import org.pinion.client.catalogue.Command;
-import org.pinion.client.catalogue.Command.Argument;
-import org.pinion.client.catalogue.Command.Example;
-import org.pinion.client.catalogue.CommandRun;
-import org.pinion.client.catalogue.Source;
-import org.pinion.client.command.Option;
-import picocli.AutoComplete;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
-
-/** {@code completion}: a script for the shell, made of the same commands and options that the program runs. */
+/** The command {@code completion}. Its scripts name no command, and ask {@link LineCompleter} at each use. */
 final class Completion {
     static final String NAME = "completion";
+    static final List<String> SHELLS = List.of("bash", "zsh", "fish");
 
     private Completion() {}
 
-    static Command<CommandRun> command() {
+    static Command<ClientRun> command() {
         return new Command<>(
                 NAME,
-                List.of(Argument.one("bash|zsh", Source.NONE)),
+                List.of(Argument.one(String.join("|", SHELLS), Source.NONE)),
                 "Print a completion script for a shell",
-                "In zsh, run compinit first. The script completes the built-in commands.",
+                "The script completes commands, options and files without a peer, and asks the peer for the names of users, tokens and sites. Put the line for your shell into its startup file; in zsh, after compinit.",
                 List.of(
                         Example.outside("source <({} bash)", "enables completion in bash"),
-                        Example.outside("source <({} zsh)", "enables completion in zsh")),
+                        Example.outside("source <({} zsh)", "enables completion in zsh"),
+                        Example.outside("{} fish | source", "enables completion in fish")),
                 List.of(),
                 call -> call.output().raw(script(call.argument(0))));
     }
 
-    static String script(String shell) {
-        if (!shell.equals("bash") && !shell.equals("zsh")) {
-            throw new UsageException("no completion for \"" + shell + "\": say bash or zsh");
+    private static String script(String shell) throws IOException {
+        if (!SHELLS.contains(shell)) {
+            throw new UsageException("no completion for \"" + shell + "\": use bash, zsh or fish");
         }
-        CommandLine program = new CommandLine(spec(Ctl.NAME, Ctl.GLOBAL, false));
-        for (String name : Commands.topLevel()) {
-            CommandLine group = new CommandLine(spec(name, List.of(), false));
-            for (Command<?> command : Commands.beginningWith(name)) {
-                CommandSpec spec = spec(command.name(), command.options(), true);
-                if (Commands.isGroup(name)) {
-                    group.addSubcommand(command.name(), spec);
-                } else {
-                    group = new CommandLine(spec);
-                }
-            }
-            program.addSubcommand(name, group);
+        try (InputStream script = Objects.requireNonNull(Completion.class.getResourceAsStream("completion." + shell))) {
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         }
-        program.addSubcommand("commands", spec("commands", List.of(), false));
-        program.addSubcommand("help", spec("help", List.of(), false));
-        // the script loads zsh's support for bash completions by itself
-        return AutoComplete.bash(Ctl.NAME, program);
-    }
-
-    private static CommandSpec spec(String name, List<Option> options, boolean files) {
-        CommandSpec spec = CommandSpec.create().name(name);
-        for (Option option : options) {
-            OptionSpec.Builder known = OptionSpec.builder(option.dashed().toArray(String[]::new))
-                    .type(option.isFlag() ? boolean.class : String.class)
-                    .arity(option.isFlag() ? "0" : "1");
-            if (!option.words().isEmpty()) {
-                known.completionCandidates(option.words());
-            }
-            spec.addOption(known.build());
-        }
-        if (files) {
-            spec.addPositional(PositionalParamSpec.builder()
-                    .index("0..*")
-                    .arity("0..*")
-                    .type(Path[].class)
-                    .build());
-        }
-        return spec;
     }
 }

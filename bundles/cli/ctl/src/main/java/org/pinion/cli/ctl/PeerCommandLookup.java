@@ -13,34 +13,10 @@
  */
 package org.pinion.cli.ctl;
 
-import java.net.SocketException;
-import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.pinion.client.ApiException;
-import org.pinion.client.ClientSettings;
-import org.pinion.client.ClusterClient;
-import org.pinion.client.TerminalText;
-import org.pinion.client.catalogue.ClientRun;
-import org.pinion.client.catalogue.Command;
-import org.pinion.common.features.FeatureCatalog;
-import org.pinion.common.features.FeatureEndpoints;
-
-/** The commands that the peer's bundles contribute. It is requested only for words that no built-in command has. */
+/** Finds the commands of third-party bundles. The peer is asked only about words that this program does not know. */
 final class PeerCommandLookup {
     /** A typing error should not wait long for a peer that does not respond; {@code --timeout} replaces this limit. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-    /** New users type these from the Start page, so they are no typing errors. */
-    private static final Set<String> INVITATION_WORDS = Set.of("invite", "invitations");
-
-    private static final String NO_INVITATIONS =
-            "\nInvitations need a running Pinion peer that supports them. This one is"
-                    + " stopped or still starting, or it runs IPFS Cluster or an earlier release; for those, start the new peer"
-                    + " with the cluster secret and --bootstrap.";
 
     private List<Command<ClientRun>> commands = List.of();
     private String failure = "";
@@ -68,39 +44,18 @@ final class PeerCommandLookup {
         return refusal;
     }
 
-    /** The command that a command line begins with; null if there is none. */
-    @Nullable
-    Command<ClientRun> find(List<String> words) {
-        String two = words.size() < 2 ? "" : words.get(0) + " " + words.get(1);
-        return commands.stream()
-                .filter(command ->
-                        command.path().equals(words.get(0)) || command.path().equals(two))
-                .max(Comparator.comparingInt(command -> command.path().length()))
-                .orElse(null);
+    /** The known commands, followed by the peer's other ones. */
+    List<Command<? super ClientRun>> added(List<Command<? super ClientRun>> known) {
+        List<Command<? super ClientRun>> all = new ArrayList<>(known);
+        commands.stream().filter(command -> known.stream().noneMatch(other -> other.spellings().contains(command.path()))).forEach(all::add);
+        return all;
     }
 
-    /** The commands of a group. */
-    List<Command<ClientRun>> members(String group) {
-        return commands.stream()
-                .filter(command -> command.group().equals(group))
-                .toList();
-    }
-
-    /** The failure for a command whose last word neither this program nor the peer knows. */
-    CtlException unknown(List<String> words) {
-        String word = words.get(words.size() - 1);
-        String typed = String.join(" ", words);
-        Optional<String> feature = FeatureEndpoints.ofCommand(typed);
-        // A Pinion peer always lists some commands, so an empty list says nothing about features.
-        if (feature.isPresent()
-                && !commands.isEmpty()
-                && commands.stream()
-                        .noneMatch(other ->
-                                FeatureEndpoints.ofCommand(other.path()).equals(feature))) {
-            return new CtlException(
-                    CtlException.NO_SUCH_TOPIC, FeatureCatalog.needs("The command '" + typed + "'", feature.get()));
-        }
-        String reason = failure.isEmpty() && INVITATION_WORDS.contains(word) ? NO_INVITATIONS : failure;
-        return new CtlException(CtlException.NO_SUCH_TOPIC, "No help topic for '" + word + "'" + reason);
+    /** The message for words that neither this program nor the peer knows. */
+    String unknown(Selection selection) {
+        List<String> typed = selection.typed();
+        boolean late = selection.rest().stream().anyMatch(GlobalOptions::choosesConnection);
+        return "No help topic for '" + typed.get(typed.size() - 1) + "'" + failure
+                + (late ? "\nFor a command of a third-party bundle, put --host and the credentials before the command." : "");
     }
 }
