@@ -13,6 +13,19 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Set;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.catalogue.Catalogue;
+import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.ContributedCommand;
+import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.command.Option;
+import org.pinion.client.command.Options;
 import java.util.LinkedHashSet;
 /** The commands that this program knows without a peer: the catalogue, its own, and those of the distribution's bundles. */
 final class Commands {

@@ -13,6 +13,16 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.List;
+import java.util.Objects;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.Source;
+import org.pinion.client.catalogue.Command.Argument;
+import org.pinion.client.catalogue.Command.Example;
 /** The command {@code completion}. Its scripts name no command, and ask {@link LineCompleter} at each use. */
 final class Completion {
     static final String NAME = "completion";

@@ -28,8 +28,6 @@ import org.pinion.client.command.Option;
 
 /** {@code login}, {@code logout} and {@code contexts}. */
 final class ContextCommands {
-    static final String GROUP = "contexts";
-    static final String SUMMARY = "List and switch the clusters that you have signed in to";
 
     private static final String ABOUT_LOGIN = """
             Checks a token against the API, and stores both as the current context in ~/.config/pinion/contexts.json, \
@@ -40,11 +38,6 @@ final class ContextCommands {
             """;
 
     private ContextCommands() {}
-
-    /** Whether a first word belongs to these commands. */
-    static boolean has(String word) {
-        return word.equals("login") || word.equals("logout") || word.equals(GROUP);
-    }
 
     /** The names for completion; none if the file is unusable. */
     static List<String> names(Map<String, String> environment) {

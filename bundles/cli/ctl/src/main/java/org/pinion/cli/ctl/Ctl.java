@@ -13,6 +13,7 @@
  */
 package org.pinion.cli.ctl;
 
+import java.nio.file.Path;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.SocketException;
@@ -43,7 +44,7 @@ import org.pinion.spi.cluster.Versions;
 public final class Ctl {
     static final String NAME = "ipfs-cluster-ctl";
 
-    /** The options that stand before a command. */
+    /** The options of every command. */
     public static final List<Option> GLOBAL = List.of(
             Connecting.HOST,
             Connecting.CONTEXT,
@@ -67,29 +68,43 @@ public final class Ctl {
     private static final int OK = 0;
     private static final int FAILED = 1;
 
-    private final PrintStream out;
+    /** Where a command was found. */
+ private enum Origin { BUILT_IN, SHIPPED, PEER }
+
+ private final PrintStream out;
     private final PrintStream err;
     private final Map<String, String> environment;
     private final Clock clock;
     private final Terminal terminal;
-    private boolean debug;
+    private final Commands commands;
 
-    /** A program that writes to files or pipes and does not end the process. */
+    /** A program that writes to files or pipes, does not end the process, and gets the commands of all bundles from the peer. */
     public Ctl(PrintStream out, PrintStream err, Map<String, String> environment, Clock clock) {
-        this(out, err, environment, clock, Terminal.NONE);
+        this(out, err, environment, clock, Terminal.NONE, null);
     }
 
-    Ctl(PrintStream out, PrintStream err, Map<String, String> environment, Clock clock, Terminal terminal) {
+    /** The same program with the commands that the distribution in that folder ships. */
+    public Ctl(PrintStream out, PrintStream err, Map<String, String> environment, Clock clock, Path distribution) {
+        this(out, err, environment, clock, Terminal.NONE, distribution);
+    }
+
+    Ctl(PrintStream out, PrintStream err, Map<String, String> environment, Clock clock, Terminal terminal, @Nullable Path distribution) {
         this.out = out;
         this.err = err;
         this.environment = environment;
         this.clock = clock;
         this.terminal = terminal;
+        this.commands = new Commands(distribution);
     }
 
-    /** Every command, in the order of the help. */
+    /** The commands that no bundle declares, those of the catalogue first. */
     public static List<Command<?>> commands() {
-        return Commands.all();
+        return new Commands(null).all();
+    }
+
+    /** Every command of the distribution in that folder. */
+    public static List<Command<?>> commands(Path distribution) {
+        return new Commands(distribution).all();
     }
 
     /** Runs one command line and returns the exit code. */
@@ -116,137 +131,97 @@ public final class Ctl {
         try {
             global = Options.before(GLOBAL, List.of(words), UsageException.ERRORS);
         } catch (UsageException e) {
-            out.print("Incorrect Usage. " + e.getMessage() + "\n\n" + Help.program(GLOBAL));
+            out.print("Incorrect Usage. " + e.getMessage() + "\n\n" + Help.program(commands.all()));
             return FAILED;
         }
-        List<String> rest = global.arguments();
         if (global.flag("version")) {
-            out.print(NAME + " version " + Versions.FULL + "\n");
+            return show(NAME + " version " + Versions.FULL + "\n");
+        }
+        List<String> line = global.arguments();
+        boolean help = false;
+        while (!line.isEmpty() && Selection.isHelp(line.get(0))) {
+            line = line.subList(1, line.size());
+            help = true;
+        }
+        if (global.flag("help") || line.isEmpty()) {
+            return show(Help.program(commands.all()));
+        }
+        if (line.get(0).equals(LineCompleter.NAME)) {
+            new LineCompleter(commands, environment).complete(line.subList(1, line.size())).forEach(out::println);
             return OK;
         }
-        if (global.flag("help")) {
-            out.print(Help.program(GLOBAL));
-            return OK;
-        }
-        ClientSettings settings = rest.isEmpty() || ContextCommands.has(rest.get(0))
-                ? Connecting.unused()
-                : Connecting.settings(global, environment);
-        if (rest.isEmpty()) {
-            out.print(Help.program(GLOBAL));
-            return OK;
-        }
-        debug = global.flag("debug");
-        return command(global, settings, rest);
+        return select(global, line, help);
     }
 
-    private int command(Options global, ClientSettings settings, List<String> typed) {
-        List<String> words = new ArrayList<>(typed);
-        boolean help = takeHelpWord(words, 0);
-        if (help && (words.isEmpty() || isHelp(words, 0))) {
-            out.print(Help.program(GLOBAL));
-            return OK;
+    /** Looks for the command in the cheapest place first: this program, the distribution's files, the peer. */
+    private int select(Options global, List<String> line, boolean help) {
+        Selection selection = Selection.of(commands.builtIn(line.get(0)), line, help);
+        if (selection.command() != null) {
+            return parse(selection, Origin.BUILT_IN, global);
         }
-        String first = words.get(0);
-        boolean group = Commands.isGroup(first);
-        if (group) {
-            help |= takeHelpWord(words, 1);
-            if (words.size() == 1 || isHelp(words, 1)) {
-                out.print(Help.group(first));
-                return OK;
-            }
+        List<Command<? super ClientRun>> known = commands.beginningWith(line.get(0));
+        selection = Selection.of(known, line, help);
+        if (!selection.isUnknown()) {
+            return parse(selection, Origin.SHIPPED, global);
         }
-        Command<? super ClientRun> command = Commands.find(group ? first + " " + words.get(1) : first);
-        if (command == null) {
-            return contributed(global, settings, words, help);
+        PeerCommandLookup peer = new PeerCommandLookup(Connecting.settings(global, environment));
+        selection = Selection.of(peer.added(known), line, help);
+        if (!selection.isUnknown() || (selection.help() && !selection.members().isEmpty())) {
+            return parse(selection, Origin.PEER, global);
         }
-        return help ? help(command) : run(command, global, settings, words, false);
-    }
-
-    /** Asks the peer about words that no built-in command has. */
-    private int contributed(Options global, ClientSettings settings, List<String> words, boolean helpBefore) {
-        PeerCommandLookup peer = new PeerCommandLookup(settings);
+        err.println(peer.unknown(selection) + (terminal.errorScreen() ? "\n" + Help.suggestion(selection, commands) : ""));
+        err.flush();
         ApiException refusal = peer.refusal();
-        if (refusal != null) {
-            boolean json = Objects.requireNonNull(Encoding.of(global.value("encoding")))
-                    .isJson();
-            return failed(refusal, global, json ? new JsonRenderer(new Offsets()) : null);
-        }
-        String first = words.get(0);
-        List<Command<ClientRun>> members = peer.members(first);
-        boolean group = Commands.isGroup(first)
-                || members.stream().anyMatch(member -> !member.path().equals(first));
-        boolean help = (group && takeHelpWord(words, 1)) || helpBefore;
-        Command<ClientRun> command = peer.find(words);
-        if (command != null) {
-            if (group && command.path().equals(first) && (help || isHelp(words, 1))) {
-                out.print(Help.command(command) + "\n"
-                        + Help.group(
-                                first,
-                                "Its subcommands",
-                                members.stream()
-                                        .filter(member -> !member.path().equals(first))
-                                        .toList()));
-                return OK;
-            }
-            // the lookup has closed the transports of the first settings
-            return help ? help(command) : run(command, global, Connecting.settings(global, environment), words, true);
-        }
-        if (!group) {
-            throw peer.unknown(List.of(first));
-        }
-        if (!help && words.size() > 1 && !isHelp(words, 1)) {
-            throw peer.unknown(words.subList(0, 2));
-        }
-        out.print(
-                Commands.isGroup(first)
-                        ? Help.group(first)
-                        : Help.group(first, "Commands contributed by the peer", members));
+        return refusal == null ? CtlException.NO_SUCH_TOPIC : failed(refusal, global, encoding(global).isJson() ? new JsonRenderer(new Offsets()) : null);
+    }
+
+    private int show(String text) {
+        out.print(text);
         return OK;
     }
 
-    /** Removes the command {@code help} or {@code h} at that place, and returns whether it was there. */
-    private static boolean takeHelpWord(List<String> words, int index) {
-        boolean found = index < words.size()
-                && (words.get(index).equals("help") || words.get(index).equals("h"));
-        if (found) {
-            words.remove(index);
+    /** Shows the help of a selection, or parses the rest of its line and runs it. */
+    private int parse(Selection selection, Origin origin, Options leading) {
+        Command<? super ClientRun> command = selection.command();
+        if (command == null || selection.help()) {
+            return show(Help.of(selection));
         }
-        return found;
-    }
-
-    private int help(Command<?> command) {
-        out.print(Help.command(command));
-        return OK;
-    }
-
-    private static boolean isHelp(List<String> words, int index) {
-        return index < words.size() && List.of("--help", "-h", "-help", "--h").contains(words.get(index));
-    }
-
-    /** @param strict whether an unknown option after an argument is an error; the reference takes it for an argument */
-    private int run(
-            Command<? super ClientRun> command,
-            Options global,
-            ClientSettings settings,
-            List<String> line,
-            boolean strict) {
-        Encoding encoding = Objects.requireNonNullElse(Encoding.of(global.value("encoding")), Encoding.TEXT);
-        List<String> words = line.subList(command.path().equals(command.group()) ? 1 : 2, line.size());
-        Offsets offsets = null;
-        try (ClusterClient client = new ClusterClient(settings)) {
-            offsets = client.offsets();
-            List<Option> options = Commands.options(command);
-            Options parsed = strict
-                    ? Options.strictly(options, words, UsageException.ERRORS)
-                    : Options.among(options, words, UsageException.ERRORS);
+        List<Option> trailing = GlobalOptions.after(command, origin == Origin.PEER);
+        List<Option> options = new ArrayList<>(command.options());
+        options.addAll(trailing);
+        // The command sees a global option in the same way on either side of its name.
+        List<String> words = GlobalOptions.words(leading, trailing);
+        words.addAll(selection.rest());
+        try {
+            // The reference takes an unknown option after an argument for another argument.
+            Options parsed = origin == Origin.BUILT_IN
+                    ? Options.among(options, words, UsageException.ERRORS)
+                    : Options.strictly(options, words, UsageException.ERRORS);
             if (parsed.flag("help")) {
-                return help(command);
+                return show(Help.command(command));
             }
             String surplus = command.surplus(parsed.arguments());
             // where a command takes no arguments, the reference's users may give any
             if (!surplus.isEmpty() && !command.arguments().isEmpty()) {
                 throw CtlException.doing("parsing arguments", command.path() + " does not take \"" + surplus + "\"");
             }
+            return run(command, parsed, GlobalOptions.merge(leading, parsed, trailing));
+        } catch (UsageException e) {
+            out.print("Incorrect Usage: " + e.getMessage() + "\n\n" + Help.command(command));
+            return FAILED;
+        }
+    }
+
+    private static Encoding encoding(Options global) {
+        return Objects.requireNonNullElse(Encoding.of(global.value("encoding")), Encoding.TEXT);
+    }
+
+    private int run(Command<? super ClientRun> command, Options parsed, Options global) {
+        ClientSettings settings = Commands.needsPeer(command, parsed) ? Connecting.settings(global, environment) : Connecting.unused();
+        Encoding encoding = encoding(global);
+        Offsets offsets = null;
+        try (ClusterClient client = new ClusterClient(settings)) {
+            offsets = client.offsets();
             boolean sized = encoding == Encoding.TABLE || parsed.has("watch");
             Terminal screen = sized ? terminal.measured(environment) : terminal;
             Output output = new Printer(out, screen, encoding.isJson(), clock);
@@ -255,11 +230,8 @@ public final class Ctl {
             command.action().run(new HttpCall(parsed, clock, client, encoding, output, around, settings, global));
             output.flush();
             return OK;
-        } catch (UsageException e) {
-            out.print("Incorrect Usage: " + e.getMessage() + "\n\n" + Help.command(command));
-            return FAILED;
         } catch (ApiException e) {
-            if (debug) {
+ if (global.flag("debug")) {
                 e.printStackTrace(err);
             }
             return failed(e, global, encoding.isJson() && offsets != null ? new JsonRenderer(offsets) : null);

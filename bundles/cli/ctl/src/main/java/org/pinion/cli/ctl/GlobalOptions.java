@@ -13,6 +13,11 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.List;
+import java.util.ArrayList;
+import org.pinion.client.catalogue.Command;
+import org.pinion.client.command.Option;
+import org.pinion.client.command.Options;
 /** Lets the {@link Ctl#GLOBAL} options follow a command too. */
 final class GlobalOptions {
     /** The options that do not decide which peer is asked, or as whom. */

@@ -13,6 +13,8 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.ArrayList;
+import java.util.stream.Stream;
 import java.util.List;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.HelpPage;

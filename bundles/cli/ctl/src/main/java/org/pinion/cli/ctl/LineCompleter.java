@@ -13,6 +13,20 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.time.Duration;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.Topics;
+import org.pinion.client.catalogue.Source;
+import org.pinion.client.catalogue.WordCompleter;
+import org.pinion.client.catalogue.ListedValues;
+import org.pinion.client.command.Option;
+import org.pinion.client.command.Options;
 /**
  * The hidden command that the completion scripts call with the words up to the cursor. It prints a line for each candidate for the
  * last word, with an optional tab and description. The line {@code :files} asks the shell to complete a file name.
@@ -68,7 +82,7 @@ record LineCompleter(Commands commands, Map<String, String> environment) {
             if (command.path().equals(Completion.NAME)) {
                 return matching(Completion.SHELLS, prefix);
             }
-            if (List.of("contexts use", "contexts rm", "logout").contains(command.path()) && !command.arguments().isEmpty()) {
+            if (List.of("contexts use", "contexts rm", "logout").contains(command.path()) ) {
                 return matching(ContextCommands.names(environment), prefix);
             }
         }

@@ -13,6 +13,8 @@
  */
 package org.pinion.cli.ctl;
 
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -35,8 +37,8 @@ public final class Main {
                         err,
                         System.getenv(),
                         Clock.systemUTC(),
-                        Terminal.of(System.getProperty("pinion.terminal"), System.getenv()))
-                .run(args);
+                        Terminal.of(System.getProperty("pinion.terminal"), System.getenv()), distribution())
+.run(args);
         out.flush();
         err.flush();
         System.exit(code);
@@ -46,5 +48,11 @@ public final class Main {
     static PrintStream utf8(FileDescriptor target) {
         return new PrintStream(
                 new BufferedOutputStream(new FileOutputStream(target), BUFFER_BYTES), false, StandardCharsets.UTF_8);
+    }
+
+    /** The folder that the start script names; null without that script. */
+    static @Nullable Path distribution() {
+        String home = System.getProperty("pinion.home");
+        return home == null ? null : Path.of(home);
     }
 }

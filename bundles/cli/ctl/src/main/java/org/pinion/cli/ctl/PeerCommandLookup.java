@@ -13,6 +13,17 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.time.Duration;
+import java.net.SocketException;
+import org.jspecify.annotations.Nullable;
+import org.pinion.client.ApiException;
+import org.pinion.client.ClientSettings;
+import org.pinion.client.ClusterClient;
+import org.pinion.client.TerminalText;
+import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.Command;
 /** Finds the commands of third-party bundles. The peer is asked only about words that this program does not know. */
 final class PeerCommandLookup {
     /** A typing error should not wait long for a peer that does not respond; {@code --timeout} replaces this limit. */
@@ -31,6 +42,7 @@ final class PeerCommandLookup {
             // With no peer running the word is most likely a typing error; any other failure may hide a real command.
             if (e.code() == 401 || e.code() == 429) {
                 refusal = e;
+ failure = "\nA third-party bundle may have the command, but the peer refused to list its commands.";
             } else if (!(e.getCause() instanceof SocketException)) {
                 failure = "\nThe peer's contributed commands could not be listed: "
                         + TerminalText.safe(String.valueOf(e.getMessage()));

@@ -13,6 +13,11 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.List;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.Command;
 /**
  * What the words of a command line select among some commands: a command, a group, or nothing.
  *

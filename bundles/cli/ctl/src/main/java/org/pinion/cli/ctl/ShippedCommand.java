@@ -13,6 +13,15 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.List;
+import java.util.Optional;
+import org.pinion.client.ApiException;
+import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.ContributedCommand;
+import org.pinion.common.features.FeatureCatalog;
+import org.pinion.common.features.FeatureEndpoints;
+import org.pinion.spi.endpoint.Parameter;
 /** A command of this distribution, run at a peer that may be of another release or lack its feature. */
 record ShippedCommand(ContributedCommand declared) {
     private static final String WITHOUT_INVITATIONS = " Without invitations, start a new peer with the cluster secret and --bootstrap.";

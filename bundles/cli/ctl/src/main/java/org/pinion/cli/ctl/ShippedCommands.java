@@ -13,6 +13,14 @@
  */
 package org.pinion.cli.ctl;
 
+import java.util.List;
+import java.util.stream.Stream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.ContributedCommand;
 /** Reads the commands of the distribution's bundles from the files that the build writes, one for each first word. */
 final class ShippedCommands {
     private static final String SUFFIX = ".jsonl";

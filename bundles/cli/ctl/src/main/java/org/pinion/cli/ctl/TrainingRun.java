@@ -102,14 +102,14 @@ public final class TrainingRun {
                     List.of("add", file.toString()),
                     List.of("get", "-o", directory.toString(), CID),
                     List.of("pin", "ls", "none"),
-                    List.of("--help"))) {
+                    List.of("users", "ls"), List.of(LineCompleter.NAME, "pin", "ls", "--"), List.of("--help"))) {
                 String[] all = new String[words.size() + 2];
                 all[0] = "--host";
                 all[1] = host;
                 for (int i = 0; i < words.size(); i++) {
                     all[i + 2] = words.get(i);
                 }
-                new Ctl(out, err, Map.of(), clock, terminal).run(all);
+                new Ctl(out, err, Map.of(), clock, terminal, Main.distribution()).run(all);
             }
             // Every command of a user who has signed in reads the contexts.
             Ctl signedIn = new Ctl(out, err, Map.of(ContextFile.VARIABLE, contexts.toString()), clock, terminal);

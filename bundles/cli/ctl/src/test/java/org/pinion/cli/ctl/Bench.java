@@ -13,6 +13,8 @@
  */
 package org.pinion.cli.ctl;
 
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +43,8 @@ final class Bench implements AutoCloseable {
     final List<String> heads = new CopyOnWriteArrayList<>();
     final Map<String, String> environment = new TreeMap<>();
     Terminal terminal = Terminal.NONE;
-    String out = "";
+    @Nullable Path distribution;
+ String out = "";
     String err = "";
     private final Map<String, List<String>> answers = new ConcurrentHashMap<>();
     private final ServerSocket server;
@@ -91,8 +94,8 @@ final class Bench implements AutoCloseable {
                         new PrintStream(told, false, StandardCharsets.UTF_8),
                         environment,
                         Clock.fixed(NOW, ZoneOffset.UTC),
-                        terminal)
-                .run(words);
+                        terminal, distribution)
+.run(words);
         out = printed.toString(StandardCharsets.UTF_8);
         err = told.toString(StandardCharsets.UTF_8);
         return code;
