@@ -13,6 +13,8 @@
  */
 package org.pinion.itests.acceptance;
 
+import org.pinion.cli.ctl.Ctl;
+import org.pinion.client.catalogue.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -48,7 +50,6 @@ import org.pinion.itests.testkit.TestPeer;
 /** The command line of the distribution against a running peer, by every way to reach it. */
 class CtlTest {
     private static final String CID = "bafkqaaa";
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z]+( [a-z]+)?)` \\| `[^`]*ipfs-cluster-ctl");
     private static final List<String> RUNS = List.of(
             "id|peer",
             "version|1.1.6",
@@ -89,7 +90,7 @@ class CtlTest {
             "ipfs gc --local|",
             "publish CID --name blog|/ipns/k51",
             "publish bafkqaatine --name blog|/ipns/k51",
-            "name rollback blog|CID",
+            "names rollback blog|CID",
             "completion bash|complete",
             "commands|ipfs-cluster-ctl pin add");
 
@@ -225,15 +226,9 @@ class CtlTest {
     }
 
     @Test
-    void everyCommandThatIsListedHasAHelp() {
-        List<String> commands = peer.ctl("commands").expectSuccess().lines().toList();
-        assertThat(commands).hasSizeGreaterThan(20);
-        for (String command : commands) {
-            String[] words = (command + " --help").split(" ");
-            String help = peer.ctl(List.of(words).subList(1, words.length).toArray(String[]::new))
-                    .expectSuccess();
-            assertThat(help.lines()).as(command).allMatch(line -> line.length() <= 120);
-        }
+    void everyCommandOfAPeerWithAllFeaturesIsKnownWithoutIt() {
+        List<String> known = at("/unix" + folder.resolve("none.sock"), "commands").expectSuccess().lines().toList();
+        assertThat(peer.ctl("commands", "--contributed").expectSuccess().lines().map(line -> line.split(" - ", 2)[0])).hasSizeGreaterThan(70).isSubsetOf(known);
     }
 
     @Test
@@ -266,9 +261,9 @@ class CtlTest {
                 .isEqualTo("2\n");
     }
 
-    /** A run of every command of the table in docs/reference/ctl.md, with what its output holds. */
+    /** A run of the built-in commands, with what its output holds. */
     @Test
-    void everyCommandOfTheTableWorks() throws IOException {
+    void theBuiltInCommandsWork() throws IOException {
         Path file = Files.writeString(folder.resolve("table.txt"), "for the table");
         Set<String> run = new TreeSet<>();
         for (String each : RUNS) {
@@ -283,13 +278,8 @@ class CtlTest {
                     .as(line + "\n" + result.out() + result.err())
                     .isEqualTo(line.matches("peers rm .*|config diff .*|health raft") ? 2 : 0);
             assertThat(result.out()).as(line).contains(parts[1].replace("CID", CID));
-            run.add(parts[0].replaceFirst("^((peers|pin|name|state|import|config|health|ipfs) )?([a-z]+).*", "$1$3"));
+            run.add(parts[0].replaceFirst("^((peers|pin|names|state|import|config|health|ipfs) )?([a-z]+).*", "$1$3"));
         }
-        Set<String> listed = new TreeSet<>();
-        Matcher row = ROW.matcher(Files.readString(Path.of("../../docs/reference/ctl.md")));
-        while (row.find()) {
-            listed.add(row.group(1));
-        }
-        assertThat(listed).isEqualTo(run);
+        assertThat(Ctl.commands().stream().map(Command::path).filter(path -> !path.contains("-"))).containsExactlyInAnyOrderElementsOf(run);
     }
 }

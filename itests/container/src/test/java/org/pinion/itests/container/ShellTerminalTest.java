@@ -96,7 +96,7 @@ class ShellTerminalTest {
                 .isEqualTo(200);
         try (PseudoTerminal screen = PseudoTerminal.shell(peer)) {
             screen.waitFor(PROMPT);
-            screen.type("cluster:pin-ls\r");
+            screen.type("cluster:pin-ls --enc text\r");
             screen.waitFor("-- more");
             screen.type("a");
             screen.waitFor(" | PIN | ");

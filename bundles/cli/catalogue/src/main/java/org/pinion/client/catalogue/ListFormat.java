@@ -13,6 +13,7 @@
  */
 package org.pinion.client.catalogue;
 
+import org.pinion.client.catalogue.json.ReadableValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,7 +46,10 @@ record ListFormat<T>(
     /** The same in characters of text: rows can be long. */
     private static final long MAX_SORTED_CHARS = 50_000_000;
 
-    private static final Comparator<String> NATURAL = ListFormat::compare;
+    /** The columns that a terminal shows only with {@code --enc table}. */
+private static final List<String> DETAILS = List.of("type", "mode", "peers", "metadata", "attempts", "ipfs");
+
+private static final Comparator<String> NATURAL = ListFormat::compare;
 
     /** The options of lists that have these keys. */
     static List<Option> options(String... keys) {
@@ -77,8 +81,8 @@ record ListFormat<T>(
     /** Prints everything and closes the cursor. */
     void showAll(CommandRun call, Cursor<T> all) {
         try (Cursor<T> rows = all.map(call::unlessInterrupted)) {
-            switch (call.encoding()) {
-                case TABLE -> table(call, sorted(call, rows));
+            switch (call.isForPeople() ? Encoding.TABLE : call.encoding()) {
+ case TABLE -> table(call, sorted(call, rows));
                 case OLD_JSON -> array(call, sorted(call, rows));
                 case TEXT, JSON -> print(call, rows);
             }
@@ -133,11 +137,14 @@ record ListFormat<T>(
     }
 
     private void table(CommandRun call, Cursor<T> rows) {
-        TextTable table = new TextTable(header, call.output().columns());
+        boolean brief = call.encoding() != Encoding.TABLE;
+List<String> shown = header.stream().filter(column -> !brief || !DETAILS.contains(column)).toList();
+// A brief table is never cut, so that its IDs can be copied and its errors read.
+TextTable table = new TextTable(shown, brief ? 0 : call.output().columns());
         try {
             for (T row = rows.next(); row != null; row = rows.next()) {
                 for (List<String> line : cells.apply(row)) {
-                    call.print(table.add(line));
+                    call.print(table.add(brief ? readable(call, shown, line) : line));
                 }
             }
         } finally {
@@ -145,7 +152,11 @@ record ListFormat<T>(
         }
     }
 
-    private void array(CommandRun call, Cursor<T> rows) {
+    private List<String> readable(CommandRun call, List<String> shown, List<String> line) {
+return shown.stream().map(column -> ReadableValues.of(column, RowPrinter.line(line.get(header.indexOf(column))), call.now())).toList();
+}
+
+private void array(CommandRun call, Cursor<T> rows) {
         String between = "[\n";
         for (T row = rows.next(); row != null; row = rows.next()) {
             call.print(between + oldJson.apply(row).stripTrailing());

@@ -144,7 +144,7 @@ final class NameCalls {
                     shown = message;
                 }
             }
-            throw new IOException("it ended before the switch; \"name history " + name + "\" shows the outcome");
+            throw new IOException("it ended before the switch; \"names history " + name + "\" shows the outcome");
         } catch (IOException e) {
             throw JsonRows.unusable("POST " + path, e);
         }

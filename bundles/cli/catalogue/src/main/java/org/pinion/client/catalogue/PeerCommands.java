@@ -185,7 +185,7 @@ final class PeerCommands {
     }
 
     private static ListFormat<PeerInfo> listing(CommandRun call) {
-        PeerId leader = call.encoding() == Encoding.TABLE ? leader(call) : null;
+        PeerId leader = call.encoding() == Encoding.TABLE || call.isForPeople() ? leader(call) : null;
         return new ListFormat<>(
                 call.text()::peer,
                 call.json()::peer,

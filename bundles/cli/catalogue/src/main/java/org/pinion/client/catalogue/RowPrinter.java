@@ -39,7 +39,7 @@ final class RowPrinter {
     RowPrinter(EndpointCommand form, CommandRun call) {
         this.form = form;
         this.call = call;
-        this.forPeople = call.output().isTerminal();
+        this.forPeople = call.isForPeople();
         this.declared = form.columns().stream()
                 .filter(column -> forPeople || !column.terminalOnly())
                 .toList();

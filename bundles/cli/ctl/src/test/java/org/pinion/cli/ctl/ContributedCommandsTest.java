@@ -223,15 +223,6 @@ class ContributedCommandsTest {
     }
 
     @Test
-    void aPeerThatCannotInviteIsExplained() {
-        try (Bench reference = new Bench()) {
-            assertThat(reference.run("peers", "invite")).isEqualTo(3);
-
-            assertThat(reference.err).contains("IPFS Cluster or an earlier release", "--bootstrap");
-        }
-    }
-
-    @Test
     void aTypingErrorGetsTheSameMessageWithNoPeerRunning(@TempDir Path folder) {
         String closedPort = bench.host();
         bench.close();

@@ -148,7 +148,7 @@ class CtlTest {
                 "pin add bafkqaaa --name|Incorrect Usage: flag needs an argument: -name",
                 "pin add -rw bafkqaaa|Incorrect Usage: flag provided but not defined: -rw",
                 "pin ls --sort colour|Incorrect Usage: invalid value \"colour\" for flag -sort: one of [added, cid,",
-                "completion fish|Incorrect Usage: no completion for \"fish\": say bash or zsh",
+                "completion csh|Incorrect Usage: no completion for \"csh\": use bash, zsh or fish",
             })
     void wrongOptionsShowTheHelpOnStandardOutput(String words, String line) {
         bench.answer("GET /allocations", "");
@@ -312,7 +312,19 @@ class CtlTest {
     }
 
     @Test
-    void tablesFitTheTerminal() {
+    void aTerminalGetsABriefTableUnlessTextIsAskedFor() {
+bench.answer("GET /allocations", pin(CID, "notes", "2026-11-22T09:00:00Z"));
+bench.run("pin", "ls");
+String piped = bench.out;
+bench.terminal = new Terminal(true, true, false, 60, 24);
+bench.run("pin", "ls");
+assertThat(bench.out).isEqualToNormalizingWhitespace("CID NAME COPIES ADDED EXPIRES " + CID + " notes all 3h ago");
+bench.run("--enc", "text", "pin", "ls");
+assertThat(bench.out).isEqualTo(piped).contains(" | notes | ");
+}
+
+@Test
+void tablesFitTheTerminal() {
         bench.answer("GET /allocations", pin(CID, "a long name with words in it", "2026-01-02T00:00:00Z"));
         assertThat(bench.run("--enc", "table", "pin", "ls")).isZero();
         assertThat(bench.out)
@@ -470,38 +482,6 @@ class CtlTest {
     void aSourceThatCannotBeDownloadedIsAFailedCall() {
         assertThat(bench.run("add", "http://127.0.0.1:1/x")).isEqualTo(1);
         assertThat(bench.out).contains("  Message: download of http://127.0.0.1:1/x failed: Connection refused\n");
-    }
-
-    @Test
-    void bashCompletesCommandsAndOptions() throws Exception {
-        Path script = Files.writeString(folder.resolve("completion"), Completion.script("bash"));
-        assertThat(complete(script, "ipfs-cluster-ctl", "hea")).contains("health");
-        assertThat(complete(script, "ipfs-cluster-ctl", "health", "")).contains("graph", "bandwidth", "components");
-        assertThat(complete(script, "ipfs-cluster-ctl", "pin", "add", "--re"))
-                .contains("--replication-min", "--replication-max");
-        assertThat(complete(script, "ipfs-cluster-ctl", "--ho")).contains("--host");
-    }
-
-    private static List<String> complete(Path script, String... words) throws Exception {
-        StringBuilder array = new StringBuilder();
-        for (String word : words) {
-            array.append('"').append(word).append("\" ");
-        }
-        Process bash = new ProcessBuilder(
-                        "bash",
-                        "--norc",
-                        "-c",
-                        "source '" + script + "'; COMP_WORDS=(" + array + "); COMP_CWORD=" + (words.length - 1)
-                                + "; COMP_LINE=\"${COMP_WORDS[*]}\"; COMP_POINT=${#COMP_LINE}"
-                                + "; _complete_ipfs-cluster-ctl; printf '%s\\n' \"${COMPREPLY[@]}\"")
-                .redirectErrorStream(true)
-                .start();
-        List<String> lines = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                .lines()
-                .map(String::strip)
-                .toList();
-        assertThat(bash.waitFor()).as(lines.toString()).isZero();
-        return lines;
     }
 
     @Test

@@ -35,7 +35,7 @@ import org.pinion.client.command.Option;
 /** The tables of commands and options in {@code docs/}, which {@code ./pinion pages} writes. */
 class CommandPagesTest {
     private static final Path DOCS = Path.of("../../../docs");
-    private static final String PROGRAM = "ipfs-cluster-ctl ";
+    
     private static final String COMMANDS = "| command | example | what it does |";
     private static final String OPTIONS = "| option | of | default | what it means |";
 
@@ -45,27 +45,6 @@ class CommandPagesTest {
     @AfterEach
     void close() {
         peer.close();
-    }
-
-    @Test
-    void thePageOfCtlHasItsCommandsAndOptions() throws IOException {
-        List<String> commands = new ArrayList<>();
-        for (Command<?> command : Ctl.commands()) {
-            rows(commands, "`" + command.path() + "`", PROGRAM + command.path(), command.examples());
-        }
-        List<String> global = new ArrayList<>();
-        Ctl.GLOBAL.forEach(option -> global.add(row(option, "")));
-        Map<Option, Set<String>> users = new LinkedHashMap<>();
-        for (Command<?> command : Ctl.commands()) {
-            command.options()
-                    .forEach(option -> users.computeIfAbsent(option, any -> new LinkedHashSet<>())
-                            .add("`" + command.path() + "`"));
-        }
-        List<String> options = new ArrayList<>();
-        users.forEach((option, names) -> options.add(row(option, String.join(", ", names) + " | ")));
-        hold("reference/ctl.md", COMMANDS, commands);
-        hold("reference/ctl-options.md", "| global option | default | what it means |", global);
-        hold("reference/ctl-options.md", OPTIONS, options);
     }
 
     @Test

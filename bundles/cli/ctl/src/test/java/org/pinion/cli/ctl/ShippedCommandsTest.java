@@ -1,0 +1,156 @@
+package org.pinion.cli.ctl;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ShippedCommandsTest {
+    private static final String LIST = """
+            {"words":"failures ls","aliases":["failed","failures"],"summary":"Lists","method":"GET","path":"/failed",
+             "examples":[{"line":"{}","remark":"lists them"}]}
+            """;
+    private static final String REMOVE = """
+            {"words":"failures rm","aliases":["failed drop"],"summary":"Removes","method":"POST","path":"/failed/drop",
+             "parameters":[{"name":"dry-run","in":"query","type":"boolean"},{"name":"secret","in":"query"},{"name":"user","in":"query","format":"user"}]}
+            """;
+
+    private final Bench bench = new Bench();
+
+    @TempDir
+    Path distribution;
+
+    @BeforeEach
+    void ship() throws IOException {
+        Path folder = Files.createDirectories(distribution.resolve("lib/programs/commands"));
+        Files.writeString(folder.resolve("failures.jsonl"), LIST + REMOVE);
+        Files.writeString(folder.resolve("failed.jsonl"), LIST + REMOVE);
+        bench.distribution = distribution;
+    }
+
+    @AfterEach
+    void close() {
+        bench.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"failures ls,GET /failed", "failed,GET /failed", "failures --enc json,GET /failed", "failed drop,POST /failed/drop"})
+    void aCommandAndItsAliasesSendOneRequest(String line, String request) {
+        bench.answer(request, "{}");
+        assertThat(bench.run(line.split(" "))).isZero();
+        assertThat(bench.requests).containsExactly(request);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failures --help", "failures help", "help failures", "failed -h", "failures ls --help", "failures --enc json -h"})
+    void helpSendsNothingAndHidesTheAliases(String line) {
+        assertThat(bench.run(line.split(" "))).isZero();
+        assertThat(bench.out).contains("ipfs-cluster-ctl failures ls\n      lists them").doesNotContain("ctl failed", "drop");
+        assertThat(bench.requests).isEmpty();
+    }
+
+    @Test
+    void aBuiltInCommandKeepsItsOldSpelling() {
+        assertThat(bench.run("name", "rollback", "--help")).isZero();
+        assertThat(bench.out).contains("ctl names rollback");
+    }
+
+    @Test
+    void aMistypedVerbDoesNotRunTheAliasOfItsGroup() {
+        bench.terminal = new Terminal(true, true, false, 0, 0);
+        assertThat(bench.run("failures", "lst")).isEqualTo(3);
+        assertThat(bench.err).contains("No help topic for 'lst'", "has the commands ls, rm");
+        assertThat(bench.requests).containsExactly("GET /commands");
+    }
+
+    @Test
+    void aThirdPartyCommandJoinsAShippedGroupAndStaysAtThePeerThatDeclaredIt() {
+        bench.answer("GET /commands", LIST + "{\"words\":\"failures mail\",\"method\":\"POST\",\"path\":\"/mail\"}").answer("POST /mail", "{\"sent\":1}");
+        assertThat(bench.run("failures", "mail", "--enc", "json")).isZero();
+        assertThat(bench.out).contains("\"sent\": 1");
+        assertThat(bench.run("failures", "mail", "--host", bench.host())).isOne();
+    }
+
+    @Test
+    void anOptionThatThePeerWouldIgnoreStopsTheCommand() {
+        bench.answer("GET /commands", REMOVE.replace("dry-run", "other")).answer("POST /failed/drop", "{}");
+        assertThat(bench.run("failures", "rm", "--dry-run")).isOne();
+        assertThat(bench.err).contains("would ignore --dry-run");
+        assertThat(bench.requests).containsExactly("GET /commands");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failures rm", "failures rm --dry-run"})
+    void aPeerWithoutTheCommandIsExplained(String line) {
+        assertThat(bench.run(line.split(" "))).isEqualTo(3);
+        assertThat(bench.err).contains("'failures rm'", "IPFS Cluster");
+        bench.answer("GET /commands", LIST);
+        assertThat(bench.run(line.split(" "))).isEqualTo(3);
+        assertThat(bench.err).contains("runs an earlier release");
+        bench.answer("GET /commands", LIST.replace("/failed", "/jobs"));
+        assertThat(bench.run(line.split(" "))).isEqualTo(3);
+        assertThat(bench.err).contains("feature:install pinion-maintenance-failures");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failures ls --enc json --host HOST", "failures -l HOST --enc=json ls", "--enc table version --enc json -l HOST"})
+    void globalOptionsStandAnywhereAndLaterOnesWin(String line) {
+        bench.answer("GET /failed", "{\"version\":\"1\"}").answer("GET /version", "{\"version\":\"1\"}");
+        String unreachable = "--host /unix" + distribution.resolve("none.sock") + " ";
+        assertThat(bench.runAlone((unreachable + line.replace("HOST", bench.host())).split(" "))).isZero();
+        assertThat(bench.out).contains("\"version\": \"1\"");
+    }
+
+    @Test
+    void anOptionOfTheCommandWinsOverAGlobalOneAndNeverGetsItsValue() {
+        bench.answer("GET /commands", REMOVE).answer("POST /failed/drop", "{}");
+        assertThat(bench.run("--secret", "00", "failures", "rm")).isZero();
+        assertThat(bench.run("failures", "rm", "--secret", "mine")).isZero();
+        assertThat(bench.requests).containsExactly("POST /failed/drop", "GET /commands", "POST /failed/drop?secret=mine");
+    }
+
+    @Test
+    void theLetterForPlainHttpIsNotTakenAfterACommand() {
+        assertThat(bench.run("failures", "rm", "-f")).isOne();
+        assertThat(bench.requests).isEmpty();
+    }
+
+    @Test
+    void aDamagedFileIsNamedAndBuiltInCommandsDoNotReadIt() throws IOException {
+        Path file = Files.writeString(distribution.resolve("lib/programs/commands/peers.jsonl"), "{\"words");
+        bench.answer("GET /peers", "");
+        assertThat(bench.run("peers", "ls")).isZero();
+        assertThat(bench.run("peers", "invite")).isOne();
+        assertThat(bench.err).contains(file.toString()).hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fail,failures", "help fail,failures", "'failures ',ls rm", "-t 5 failures --enc json r,rm", "failed drop --dr,--dry-run",
+        "pin ls --enc=t,--enc=text --enc=table", "--enc ta,table", "'--host ',''", "'add ',:files", "pin add --file=x,:files", "completion f,fish", "'nonsense ',''"})
+    void wordsAreCompletedWithoutAPeer(String line, String expected) {
+        assertThat(bench.runAlone(("__complete --host " + bench.host() + " " + line).split(" ", -1))).isZero();
+        assertThat(bench.out.replaceAll("(\t.*)?\n", " ").strip()).isEqualTo(expected);
+        assertThat(bench.requests).isEmpty();
+    }
+
+    @Test
+    void namesComeFromThePeerUnlessAShellWouldInterpretThem() {
+        bench.answer("GET /users", "[{\"name\":\"ada\"},{\"name\":\"a$(b)\"},{\"name\":\"bob\"}]");
+        bench.runAlone("__complete", "failures", "rm", "--host", bench.host(), "--user", "a");
+        assertThat(bench.out).isEqualTo("ada\n");
+    }
+
+@Test
+void aPeerThatCannotInviteIsExplained() throws IOException {
+Files.writeString(distribution.resolve("lib/programs/commands/peers.jsonl"), "{\"words\":\"peers invite\",\"method\":\"POST\",\"path\":\"/invitations\"}");
+assertThat(bench.run("peers", "invite")).isEqualTo(3);
+assertThat(bench.err).contains("IPFS Cluster or an earlier release", "--bootstrap");
+}
+}

@@ -1,0 +1,143 @@
+package org.pinion.itests.acceptance;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.Topics;
+import org.pinion.client.catalogue.Command.Argument;
+import org.pinion.client.command.Option;
+import org.pinion.client.command.Options;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.client.command.UsageErrors;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.pinion.cli.ctl.Ctl;
+import org.pinion.itests.testkit.Program;
+
+/** What the distribution's ctl knows with no peer running. {@link CtlTest} compares its commands with those of a peer. */
+class CtlHelpTest {
+    private static final String PROGRAM = "ipfs-cluster-ctl ";
+    private static final Pattern SECTION = Pattern.compile("(?m)^[A-Z -]*COMMANDS:\n(?: .*\n)+");
+    private static final Pattern ROW = Pattern.compile("(?m)^ {3}([a-z0-9-]+) {2}");
+    private static final Pattern WORD = Pattern.compile("'[^']*'|\"[^\"]*\"|[^\\s)]+");
+    private static final List<Command<?>> COMMANDS = Ctl.commands(Program.distribution());
+
+    @TempDir
+    Path folder;
+
+    /** Splits a line as a shell does, up to a pipe or a redirection. */
+private static List<String> words(String line) {
+return WORD.matcher(line).results().map(word -> word.group()).takeWhile(word -> !word.matches("[|<>].*")).map(word -> word.replaceAll("^['\"]|['\"]$", "")).toList();
+}
+
+private String ctl(String line, int exitCode) {
+ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+        Map<String, String> environment = Map.of("CLUSTER_HOST", "/unix" + folder.resolve("none.sock"));
+        int code = new Ctl(out, out, environment, Clock.systemUTC(), Program.distribution()).run(words(line).toArray(String[]::new));
+        String text = printed.toString(StandardCharsets.UTF_8);
+        assertThat(code).as(line + "\n" + text).isEqualTo(exitCode);
+        return text;
+    }
+
+    private static List<String> listed(String page) {
+        return SECTION.matcher(page).results().flatMap(section -> ROW.matcher(section.group()).results()).map(row -> row.group(1)).toList();
+    }
+
+    private Stream<String> commandsBelow(String words) {
+        String page = ctl(words + " --help", 0);
+        assertThat(page).as(words).contains("\nEXAMPLES:\n").doesNotContain("Contributed by", "Subcommands");
+        assertThat(page.lines()).as(words).allMatch(line -> line.length() <= 120);
+        List<String> listed = listed(page);
+        return listed.isEmpty() ? Stream.of(words.strip()) : listed.stream().flatMap(word -> commandsBelow(words + " " + word));
+    }
+
+    @Test
+    void theTopLevelHelpLeadsToEveryCommand() {
+        assertThat(commandsBelow("")).contains("tokens create", "peers invite", "webhooks ls", "login")
+                .containsExactlyInAnyOrderElementsOf(COMMANDS.stream().map(Command::path).toList());
+    }
+
+    @Test
+    void everyCommandBelongsToATask() {
+        String page = ctl("--help", 0);
+        assertThat(listed(page.substring(page.indexOf("OTHER COMMANDS:")))).as("add new words to Topics").containsExactly("completion", "commands");
+    }
+
+    @Test
+    void everyAliasLeadsToItsCommand() {
+        assertThat(COMMANDS).allSatisfy(command -> command.aliases().forEach(alias -> assertThat(ctl("help " + alias, 0)).contains(PROGRAM + command.path())));
+    }
+
+    /** A declared command runs up to its request. A built-in one may write files first, so it is only parsed. */
+    @Test
+    void everyExampleParses() {
+        List<String> builtIn = Ctl.commands().stream().map(Command::path).toList();
+        String top = ctl("--help", 0);
+        assertThat(COMMANDS).allSatisfy(command -> {
+            String page = ctl("help " + command.path(), 0);
+            List<String> lines = Stream.of(page, top).flatMap(text -> text.substring(text.indexOf("\nEXAMPLES:")).lines())
+                    .filter(line -> line.contains(PROGRAM + command.path()))
+                    .map(line -> line.substring(line.indexOf(PROGRAM + command.path()) + PROGRAM.length())).toList();
+            assertThat(lines).as(command.path()).isNotEmpty();
+            for (String line : lines) {
+                if (builtIn.contains(command.path())) {
+                    requireValid(command, line.substring(command.path().length()));
+                } else {
+                    assertThat(ctl(line, 1)).as(line).contains("cannot connect to /unix");
+                }
+            }
+        });
+    }
+
+    private static void requireValid(Command<?> command, String rest) {
+        List<Option> options = Stream.concat(Ctl.GLOBAL.stream(), command.options().stream()).toList();
+        Options parsed = Options.strictly(options, words(rest), new UsageErrors() {
+            @Override
+            public RuntimeException unknown(String word, String name) {
+                throw new AssertionError("unknown option " + word);
+            }
+
+            @Override
+            public RuntimeException noValue(String word, String name) {
+                throw new AssertionError("no value for " + word);
+            }
+
+            @Override
+            public RuntimeException invalid(Option option, String value, String why) {
+                throw new AssertionError(value + ": " + why);
+            }
+        });
+        assertThat(command.surplus(parsed.arguments())).as(rest).isEmpty();
+        if (!parsed.has("file")) {
+            assertThat(parsed.arguments()).as(rest).hasSizeGreaterThanOrEqualTo((int) command.arguments().stream().filter(Argument::required).count());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '#', value = {
+        "bash # source ./script; COMP_LINE='ctl tokens cr'; COMP_POINT=13; _complete_ipfs-cluster-ctl $CTL cr; echo ${COMPREPLY[@]}",
+        "zsh # compdef() { }; _describe() { print ${(P)2} }; source ./script; words=($CTL tokens cr); CURRENT=3; PREFIX=cr; _ipfs-cluster-ctl",
+        "fish # source ./script; complete -C \"$CTL tokens cr\""})
+    void aShellCompletesAShippedCommand(String shell, String line) throws IOException {
+        assumeTrue(Stream.of(System.getenv("PATH").split(File.pathSeparator, -1)).anyMatch(bin -> Files.isExecutable(Path.of(bin, shell))), shell + " is not installed");
+        Files.writeString(folder.resolve("script"), ctl("completion " + shell, 0));
+        Map<String, String> environment = Map.of("CTL", Program.named("ipfs-cluster-ctl"), "XDG_CONFIG_HOME", folder.toString(), "XDG_DATA_HOME", folder.toString());
+        assertThat(Program.run(environment, folder, InputStream.nullInputStream(), List.of(shell, "-c", line)).expectSuccess()).startsWith("create").hasLineCount(1);
+    }
+}
