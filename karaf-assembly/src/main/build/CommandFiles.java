@@ -37,8 +37,10 @@ public final class CommandFiles {
         Map<String, Set<String>> byFirstWord = new TreeMap<>();
         for (Path bundle : bundles(distribution)) {
             for (Endpoint endpoint : DeclarationReader.read(bundle, Endpoint.class.getClassLoader())) {
-                for (String words : endpoint.command().map(EndpointCommand::spellings).orElse(List.of())) {
-                    byFirstWord.computeIfAbsent(words.split(" ", 2)[0], first -> new LinkedHashSet<>())
+                for (String words :
+                        endpoint.command().map(EndpointCommand::spellings).orElse(List.of())) {
+                    byFirstWord
+                            .computeIfAbsent(words.split(" ", 2)[0], first -> new LinkedHashSet<>())
                             .add(CommandList.json(endpoint).strip());
                 }
             }
@@ -54,7 +56,9 @@ public final class CommandFiles {
 
     private static List<Path> bundles(Path distribution) throws IOException {
         try (Stream<Path> files = Files.walk(distribution.resolve("system/org/pinion"))) {
-            return files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList();
         }
     }
 }

@@ -105,6 +105,9 @@ record HelpPage(Map<String, List<String>> blocks) {
 
     /** The rows of all blocks of commands, of which a program may have one for each task. */
     List<Row> commands() {
-        return blocks.keySet().stream().filter(heading -> heading.endsWith("COMMANDS")).flatMap(heading -> rows(heading).stream()).toList();
+        return blocks.keySet().stream()
+                .filter(heading -> heading.endsWith("COMMANDS"))
+                .flatMap(heading -> rows(heading).stream())
+                .toList();
     }
 }

@@ -1,20 +1,33 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.itests.acceptance;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.LinkedHashMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.pinion.cli.ctl.Ctl;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Topics;
 import org.pinion.client.command.Option;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import org.pinion.cli.ctl.Ctl;
 import org.pinion.itests.testkit.Program;
 
 /** The reference of ctl's commands, which {@code ./pinion pages} writes. */
@@ -32,7 +45,10 @@ class CtlPageTest {
         table(Ctl.GLOBAL);
         List<Command<?>> left = new ArrayList<>(Ctl.commands(Program.distribution()));
         for (Topics.Task task : Topics.tasks()) {
-            List<Command<?>> commands = task.words().stream().flatMap(word -> left.stream().filter(command -> command.group().equals(word))).toList();
+            List<Command<?>> commands = task.words().stream()
+                    .flatMap(word ->
+                            left.stream().filter(command -> command.group().equals(word)))
+                    .toList();
             section(task.title(), commands);
             left.removeAll(commands);
         }
@@ -40,7 +56,10 @@ class CtlPageTest {
         if (Boolean.getBoolean("pinion.pages.write")) {
             Files.writeString(PAGE, out);
         }
-        assertThat(PAGE).as("run ./pinion pages and commit the page").usingCharset(StandardCharsets.UTF_8).hasContent(out.toString());
+        assertThat(PAGE)
+                .as("run ./pinion pages and commit the page")
+                .usingCharset(StandardCharsets.UTF_8)
+                .hasContent(out.toString());
     }
 
     private void section(String title, List<Command<?>> commands) {
@@ -62,18 +81,22 @@ class CtlPageTest {
             if (earlier == null) {
                 own.add(option);
             } else {
-                repeated.computeIfAbsent(earlier, path -> new ArrayList<>()).add(option.dashed().get(0));
+                repeated.computeIfAbsent(earlier, path -> new ArrayList<>())
+                        .add(option.dashed().get(0));
             }
         }
         table(own);
-        repeated.forEach((path, names) -> out.append("\nAs for `" + path + "`: `" + String.join("`, `", names) + "`.\n"));
+        repeated.forEach(
+                (path, names) -> out.append("\nAs for `" + path + "`: `" + String.join("`, `", names) + "`.\n"));
     }
 
     private void table(List<Option> options) {
         out.append(options.isEmpty() ? "" : "\n| option | meaning |\n|---|---|\n");
         for (Option option : options) {
-            String otherwise = option.isFlag() || option.otherwise().isEmpty() ? "" : " (default: `" + option.otherwise() + "`)";
-            out.append("| `" + String.join("`, `", option.dashed()) + "` | " + escaped(option.description()) + otherwise + " |\n");
+            String otherwise =
+                    option.isFlag() || option.otherwise().isEmpty() ? "" : " (default: `" + option.otherwise() + "`)";
+            out.append("| `" + String.join("`, `", option.dashed()) + "` | " + escaped(option.description()) + otherwise
+                    + " |\n");
         }
     }
 

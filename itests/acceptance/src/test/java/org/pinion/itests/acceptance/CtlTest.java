@@ -13,8 +13,6 @@
  */
 package org.pinion.itests.acceptance;
 
-import org.pinion.cli.ctl.Ctl;
-import org.pinion.client.catalogue.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -43,6 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.cli.ctl.Ctl;
+import org.pinion.client.catalogue.Command;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -227,8 +227,13 @@ class CtlTest {
 
     @Test
     void everyCommandOfAPeerWithAllFeaturesIsKnownWithoutIt() {
-        List<String> known = at("/unix" + folder.resolve("none.sock"), "commands").expectSuccess().lines().toList();
-        assertThat(peer.ctl("commands", "--contributed").expectSuccess().lines().map(line -> line.split(" - ", 2)[0])).hasSizeGreaterThan(70).isSubsetOf(known);
+        List<String> known = at("/unix" + folder.resolve("none.sock"), "commands")
+                .expectSuccess()
+                .lines()
+                .toList();
+        assertThat(peer.ctl("commands", "--contributed").expectSuccess().lines().map(line -> line.split(" - ", 2)[0]))
+                .hasSizeGreaterThan(70)
+                .isSubsetOf(known);
     }
 
     @Test
@@ -280,6 +285,7 @@ class CtlTest {
             assertThat(result.out()).as(line).contains(parts[1].replace("CID", CID));
             run.add(parts[0].replaceFirst("^((peers|pin|names|state|import|config|health|ipfs) )?([a-z]+).*", "$1$3"));
         }
-        assertThat(Ctl.commands().stream().map(Command::path).filter(path -> !path.contains("-"))).containsExactlyInAnyOrderElementsOf(run);
+        assertThat(Ctl.commands().stream().map(Command::path).filter(path -> !path.contains("-")))
+                .containsExactlyInAnyOrderElementsOf(run);
     }
 }

@@ -13,8 +13,8 @@
  */
 package org.pinion.client.catalogue;
 
-import java.util.ArrayList;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.client.command.Option;
@@ -50,7 +50,14 @@ public record Command<C extends CommandRun>(
     }
 
     /** A command without aliases. */
-    public Command(String path, List<Argument> arguments, String summary, String description, List<Example> examples, List<Option> options, Action<C> action) {
+    public Command(
+            String path,
+            List<Argument> arguments,
+            String summary,
+            String description,
+            List<Example> examples,
+            List<Option> options,
+            Action<C> action) {
         this(path, arguments, summary, description, examples, options, action, List.of());
     }
 

@@ -121,11 +121,11 @@ public abstract class CommandRun extends Invocation {
     }
 
     /** Whether a person reads the output in a terminal and has not asked for the text or JSON that a pipe gets. */
-final boolean isForPeople() {
-return output.isTerminal() && (encoding == Encoding.TABLE || (encoding == Encoding.TEXT && !given("encoding")));
-}
+    final boolean isForPeople() {
+        return output.isTerminal() && (encoding == Encoding.TABLE || (encoding == Encoding.TEXT && !given("encoding")));
+    }
 
-/** Where they are printed to. */
+    /** Where they are printed to. */
     public final Output output() {
         return output;
     }

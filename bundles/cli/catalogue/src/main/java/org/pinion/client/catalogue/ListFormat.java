@@ -13,13 +13,13 @@
  */
 package org.pinion.client.catalogue;
 
-import org.pinion.client.catalogue.json.ReadableValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.pinion.client.TextTable;
+import org.pinion.client.catalogue.json.ReadableValues;
 import org.pinion.client.command.Option;
 import org.pinion.spi.flow.Cursor;
 
@@ -47,9 +47,9 @@ record ListFormat<T>(
     private static final long MAX_SORTED_CHARS = 50_000_000;
 
     /** The columns that a terminal shows only with {@code --enc table}. */
-private static final List<String> DETAILS = List.of("type", "mode", "peers", "metadata", "attempts", "ipfs");
+    private static final List<String> DETAILS = List.of("type", "mode", "peers", "metadata", "attempts", "ipfs");
 
-private static final Comparator<String> NATURAL = ListFormat::compare;
+    private static final Comparator<String> NATURAL = ListFormat::compare;
 
     /** The options of lists that have these keys. */
     static List<Option> options(String... keys) {
@@ -82,7 +82,7 @@ private static final Comparator<String> NATURAL = ListFormat::compare;
     void showAll(CommandRun call, Cursor<T> all) {
         try (Cursor<T> rows = all.map(call::unlessInterrupted)) {
             switch (call.isForPeople() ? Encoding.TABLE : call.encoding()) {
- case TABLE -> table(call, sorted(call, rows));
+                case TABLE -> table(call, sorted(call, rows));
                 case OLD_JSON -> array(call, sorted(call, rows));
                 case TEXT, JSON -> print(call, rows);
             }
@@ -138,9 +138,11 @@ private static final Comparator<String> NATURAL = ListFormat::compare;
 
     private void table(CommandRun call, Cursor<T> rows) {
         boolean brief = call.encoding() != Encoding.TABLE;
-List<String> shown = header.stream().filter(column -> !brief || !DETAILS.contains(column)).toList();
-// A brief table is never cut, so that its IDs can be copied and its errors read.
-TextTable table = new TextTable(shown, brief ? 0 : call.output().columns());
+        List<String> shown = header.stream()
+                .filter(column -> !brief || !DETAILS.contains(column))
+                .toList();
+        // A brief table is never cut, so that its IDs can be copied and its errors read.
+        TextTable table = new TextTable(shown, brief ? 0 : call.output().columns());
         try {
             for (T row = rows.next(); row != null; row = rows.next()) {
                 for (List<String> line : cells.apply(row)) {
@@ -153,10 +155,12 @@ TextTable table = new TextTable(shown, brief ? 0 : call.output().columns());
     }
 
     private List<String> readable(CommandRun call, List<String> shown, List<String> line) {
-return shown.stream().map(column -> ReadableValues.of(column, RowPrinter.line(line.get(header.indexOf(column))), call.now())).toList();
-}
+        return shown.stream()
+                .map(column -> ReadableValues.of(column, RowPrinter.line(line.get(header.indexOf(column))), call.now()))
+                .toList();
+    }
 
-private void array(CommandRun call, Cursor<T> rows) {
+    private void array(CommandRun call, Cursor<T> rows) {
         String between = "[\n";
         for (T row = rows.next(); row != null; row = rows.next()) {
             call.print(between + oldJson.apply(row).stripTrailing());

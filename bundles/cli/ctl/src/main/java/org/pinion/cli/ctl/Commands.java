@@ -13,20 +13,21 @@
  */
 package org.pinion.cli.ctl;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Set;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.Catalogue;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
-import org.pinion.client.catalogue.ContributedCommand;
 import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.catalogue.ContributedCommand;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
-import java.util.LinkedHashSet;
+
 /** The commands that this program knows without a peer: the catalogue, its own, and those of the distribution's bundles. */
 final class Commands {
     private static final String LIST = "commands";
@@ -46,9 +47,12 @@ final class Commands {
         return switch (first) {
             case Completion.NAME -> List.of(Completion.command());
             case LIST -> List.of(list());
-            default -> OWN.contains(first)
-                    ? ContextCommands.all().stream().filter(command -> command.group().equals(first)).toList()
-                    : Catalogue.beginningWith(first);
+            default ->
+                OWN.contains(first)
+                        ? ContextCommands.all().stream()
+                                .filter(command -> command.group().equals(first))
+                                .toList()
+                        : Catalogue.beginningWith(first);
         };
     }
 
@@ -70,7 +74,9 @@ final class Commands {
         words.addAll(OWN);
         List<Command<?>> all = new ArrayList<>();
         for (String first : words) {
-            beginningWith(first).stream().filter(command -> command.group().equals(first)).forEach(all::add);
+            beginningWith(first).stream()
+                    .filter(command -> command.group().equals(first))
+                    .forEach(all::add);
         }
         return all;
     }
@@ -88,9 +94,15 @@ final class Commands {
                 "",
                 List.of(
                         Example.of("{}", "lists the commands of this program, one per line"),
-                        Example.of("{} --contributed", "lists the commands of the peer's bundles, including third-party ones")),
+                        Example.of(
+                                "{} --contributed",
+                                "lists the commands of the peer's bundles, including third-party ones")),
                 List.of(Option.flag("ask the peer for the commands of its bundles instead", "contributed")),
-                call -> call.output().raw(call.flag("contributed") ? Help.contributed(contributed(call.client())) : Help.commands(all())));
+                call -> call.output()
+                        .raw(
+                                call.flag("contributed")
+                                        ? Help.contributed(contributed(call.client()))
+                                        : Help.commands(all())));
     }
 
     /** Requests the commands that bundles on the peer contribute, without those whose words this program takes. */

@@ -13,16 +13,17 @@
  */
 package org.pinion.cli.ctl;
 
-import java.util.List;
-import java.util.Objects;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
-import org.pinion.client.catalogue.Source;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.catalogue.Source;
+
 /** The command {@code completion}. Its scripts name no command, and ask {@link LineCompleter} at each use. */
 final class Completion {
     static final String NAME = "completion";

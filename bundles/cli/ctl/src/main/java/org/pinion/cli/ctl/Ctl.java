@@ -13,11 +13,11 @@
  */
 package org.pinion.cli.ctl;
 
-import java.nio.file.Path;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.SocketException;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,9 +69,13 @@ public final class Ctl {
     private static final int FAILED = 1;
 
     /** Where a command was found. */
- private enum Origin { BUILT_IN, SHIPPED, PEER }
+    private enum Origin {
+        BUILT_IN,
+        SHIPPED,
+        PEER
+    }
 
- private final PrintStream out;
+    private final PrintStream out;
     private final PrintStream err;
     private final Map<String, String> environment;
     private final Clock clock;
@@ -88,7 +92,13 @@ public final class Ctl {
         this(out, err, environment, clock, Terminal.NONE, distribution);
     }
 
-    Ctl(PrintStream out, PrintStream err, Map<String, String> environment, Clock clock, Terminal terminal, @Nullable Path distribution) {
+    Ctl(
+            PrintStream out,
+            PrintStream err,
+            Map<String, String> environment,
+            Clock clock,
+            Terminal terminal,
+            @Nullable Path distribution) {
         this.out = out;
         this.err = err;
         this.environment = environment;
@@ -147,7 +157,9 @@ public final class Ctl {
             return show(Help.program(commands.all()));
         }
         if (line.get(0).equals(LineCompleter.NAME)) {
-            new LineCompleter(commands, environment).complete(line.subList(1, line.size())).forEach(out::println);
+            new LineCompleter(commands, environment)
+                    .complete(line.subList(1, line.size()))
+                    .forEach(out::println);
             return OK;
         }
         return select(global, line, help);
@@ -169,10 +181,13 @@ public final class Ctl {
         if (!selection.isUnknown() || (selection.help() && !selection.members().isEmpty())) {
             return parse(selection, Origin.PEER, global);
         }
-        err.println(peer.unknown(selection) + (terminal.errorScreen() ? "\n" + Help.suggestion(selection, commands) : ""));
+        err.println(
+                peer.unknown(selection) + (terminal.errorScreen() ? "\n" + Help.suggestion(selection, commands) : ""));
         err.flush();
         ApiException refusal = peer.refusal();
-        return refusal == null ? CtlException.NO_SUCH_TOPIC : failed(refusal, global, encoding(global).isJson() ? new JsonRenderer(new Offsets()) : null);
+        return refusal == null
+                ? CtlException.NO_SUCH_TOPIC
+                : failed(refusal, global, encoding(global).isJson() ? new JsonRenderer(new Offsets()) : null);
     }
 
     private int show(String text) {
@@ -217,7 +232,8 @@ public final class Ctl {
     }
 
     private int run(Command<? super ClientRun> command, Options parsed, Options global) {
-        ClientSettings settings = Commands.needsPeer(command, parsed) ? Connecting.settings(global, environment) : Connecting.unused();
+        ClientSettings settings =
+                Commands.needsPeer(command, parsed) ? Connecting.settings(global, environment) : Connecting.unused();
         Encoding encoding = encoding(global);
         Offsets offsets = null;
         try (ClusterClient client = new ClusterClient(settings)) {
@@ -231,7 +247,7 @@ public final class Ctl {
             output.flush();
             return OK;
         } catch (ApiException e) {
- if (global.flag("debug")) {
+            if (global.flag("debug")) {
                 e.printStackTrace(err);
             }
             return failed(e, global, encoding.isJson() && offsets != null ? new JsonRenderer(offsets) : null);

@@ -13,11 +13,12 @@
  */
 package org.pinion.cli.ctl;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
+
 /** Lets the {@link Ctl#GLOBAL} options follow a command too. */
 final class GlobalOptions {
     /** The options that do not decide which peer is asked, or as whom. */
@@ -41,7 +42,13 @@ final class GlobalOptions {
             if (!taken.contains(option.name()) && (!connected || LOCAL.contains(option.name()))) {
                 List<String> names = new ArrayList<>(option.names());
                 names.removeAll(taken);
-                free.add(new Option(names, option.kind(), option.otherwise(), option.description(), option.words(), option.format()));
+                free.add(new Option(
+                        names,
+                        option.kind(),
+                        option.otherwise(),
+                        option.description(),
+                        option.words(),
+                        option.format()));
             }
         }
         return free;

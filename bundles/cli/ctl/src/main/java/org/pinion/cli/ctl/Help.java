@@ -14,8 +14,8 @@
 package org.pinion.cli.ctl;
 
 import java.util.ArrayList;
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.stream.Stream;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.HelpPage;
 import org.pinion.client.command.HelpText;
@@ -29,7 +29,8 @@ final class Help {
 
     static final String SUMMARY = "Show the options and examples of a command";
 
-    private static final Option HELP = Option.flag("show help; global options, such as --enc json, work here too", "help", "h");
+    private static final Option HELP =
+            Option.flag("show help; global options, such as --enc json, work here too", "help", "h");
 
     private static final String ABOUT = """
             Sends requests to the REST API of one cluster peer: the one on this machine, unless "login" or --host names \
@@ -89,19 +90,27 @@ final class Help {
     }
 
     static String command(Command<?> command) {
-        return PAGE.of(command, Stream.concat(command.options().stream(), Stream.of(HELP)).toList());
+        return PAGE.of(
+                command,
+                Stream.concat(command.options().stream(), Stream.of(HELP)).toList());
     }
 
     /** Names the commands that unknown words may have meant. */
     static String suggestion(Selection unknown, Commands commands) {
         String first = unknown.typed().get(0);
         if (!unknown.members().isEmpty()) {
-            return "\"" + unknown.members().get(0).group() + "\" has the commands " + String.join(", ", unknown.members().stream().map(Command::name).toList()) + ".";
+            return "\"" + unknown.members().get(0).group() + "\" has the commands "
+                    + String.join(
+                            ", ", unknown.members().stream().map(Command::name).toList()) + ".";
         }
         List<String> similar = commands.all().stream()
-                .filter(command -> command.name().equals(first) || command.group().regionMatches(true, 0, first, 0, 3))
-                .map(command -> command.name().equals(first) ? command.path() : command.group()).distinct().toList();
-        return (similar.isEmpty() ? "" : "Similar commands: " + String.join(", ", similar) + ". ") + "\"" + Ctl.NAME + " --help\" lists all commands.";
+                .filter(command ->
+                        command.name().equals(first) || command.group().regionMatches(true, 0, first, 0, 3))
+                .map(command -> command.name().equals(first) ? command.path() : command.group())
+                .distinct()
+                .toList();
+        return (similar.isEmpty() ? "" : "Similar commands: " + String.join(", ", similar) + ". ") + "\"" + Ctl.NAME
+                + " --help\" lists all commands.";
     }
 
     /** One contributed command per line, with its summary. */
@@ -114,7 +123,10 @@ final class Help {
     /** One full command per line, groups included. */
     static String commands(List<Command<?>> commands) {
         StringBuilder out = new StringBuilder();
-        commands.stream().flatMap(command -> Stream.of(command.group(), command.path())).distinct().forEach(words -> out.append(Ctl.NAME + " " + words + "\n"));
+        commands.stream()
+                .flatMap(command -> Stream.of(command.group(), command.path()))
+                .distinct()
+                .forEach(words -> out.append(Ctl.NAME + " " + words + "\n"));
         return out + Ctl.NAME + " help\n";
     }
 }

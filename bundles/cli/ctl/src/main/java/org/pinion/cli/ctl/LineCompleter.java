@@ -13,20 +13,21 @@
  */
 package org.pinion.cli.ctl;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import java.util.regex.Pattern;
-import java.time.Duration;
+import java.util.stream.Stream;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.Command;
-import org.pinion.client.catalogue.Topics;
-import org.pinion.client.catalogue.Source;
-import org.pinion.client.catalogue.WordCompleter;
 import org.pinion.client.catalogue.ListedValues;
+import org.pinion.client.catalogue.Source;
+import org.pinion.client.catalogue.Topics;
+import org.pinion.client.catalogue.WordCompleter;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
+
 /**
  * The hidden command that the completion scripts call with the words up to the cursor. It prints a line for each candidate for the
  * last word, with an optional tab and description. The line {@code :files} asks the shell to complete a file name.
@@ -44,7 +45,10 @@ record LineCompleter(Commands commands, Map<String, String> environment) {
         String prefix = line.isEmpty() ? "" : line.get(line.size() - 1);
         List<String> before = line.subList(0, Math.max(0, line.size() - 1));
         List<String> leading = before.subList(0, GlobalOptions.countLeading(before));
-        List<String> words = before.stream().skip(leading.size()).dropWhile(Selection::isHelp).toList();
+        List<String> words = before.stream()
+                .skip(leading.size())
+                .dropWhile(Selection::isHelp)
+                .toList();
         if (words.isEmpty()) {
             return isAtOption(leading, prefix) ? global(leading, prefix) : firstWords(prefix);
         }
@@ -54,10 +58,14 @@ record LineCompleter(Commands commands, Map<String, String> environment) {
         if (selection.isUnknown()) {
             return List.of();
         }
-        if (!selection.members().isEmpty() && GlobalOptions.countLeading(rest) == rest.size() && !isAtOption(rest, prefix)) {
+        if (!selection.members().isEmpty()
+                && GlobalOptions.countLeading(rest) == rest.size()
+                && !isAtOption(rest, prefix)) {
             return selection.members().stream()
-                    .filter(member -> member.spellings().contains(words.get(0) + " " + member.name()) && member.name().startsWith(prefix))
-                    .map(member -> member.name() + "\t" + member.summary()).toList();
+                    .filter(member -> member.spellings().contains(words.get(0) + " " + member.name())
+                            && member.name().startsWith(prefix))
+                    .map(member -> member.name() + "\t" + member.summary())
+                    .toList();
         }
         return command == null ? global(rest, prefix) : inCommand(command, leading, rest, prefix);
     }
@@ -69,12 +77,18 @@ record LineCompleter(Commands commands, Map<String, String> environment) {
     }
 
     private List<String> firstWords(String prefix) {
-        Stream<String> words = commands.all().stream().map(command -> command.group() + "\t" + Objects.requireNonNullElse(Topics.summary(command.group()), command.summary()));
-        return Stream.concat(words, Stream.of("help\t" + Help.SUMMARY)).filter(word -> word.startsWith(prefix)).distinct().toList();
+        Stream<String> words = commands.all().stream()
+                .map(command -> command.group() + "\t"
+                        + Objects.requireNonNullElse(Topics.summary(command.group()), command.summary()));
+        return Stream.concat(words, Stream.of("help\t" + Help.SUMMARY))
+                .filter(word -> word.startsWith(prefix))
+                .distinct()
+                .toList();
     }
 
     private List<String> global(List<String> before, String prefix) {
-        return candidates(new WordCompleter(List.of(), Ctl.GLOBAL, (source, start, previous) -> List.of()), before, prefix);
+        return candidates(
+                new WordCompleter(List.of(), Ctl.GLOBAL, (source, start, previous) -> List.of()), before, prefix);
     }
 
     private List<String> inCommand(Command<?> command, List<String> leading, List<String> rest, String prefix) {
@@ -82,18 +96,23 @@ record LineCompleter(Commands commands, Map<String, String> environment) {
             if (command.path().equals(Completion.NAME)) {
                 return matching(Completion.SHELLS, prefix);
             }
-            if (List.of("contexts use", "contexts rm", "logout").contains(command.path()) ) {
+            if (List.of("contexts use", "contexts rm", "logout").contains(command.path())) {
                 return matching(ContextCommands.names(environment), prefix);
             }
         }
         List<Option> trailing = GlobalOptions.after(command, false);
-        List<Option> options = Stream.concat(command.options().stream(), trailing.stream()).toList();
+        List<Option> options =
+                Stream.concat(command.options().stream(), trailing.stream()).toList();
         WordCompleter.Values values = (source, start, previous) -> {
             if (source == Source.FILE) {
                 return List.of(FILES);
             }
-            Options after = Options.among(options, Stream.concat(rest.stream(), Stream.of(prefix)).toList(), UsageException.ERRORS);
-            return listed(GlobalOptions.merge(Options.before(Ctl.GLOBAL, leading, UsageException.ERRORS), after, trailing), source, start);
+            Options after = Options.among(
+                    options, Stream.concat(rest.stream(), Stream.of(prefix)).toList(), UsageException.ERRORS);
+            return listed(
+                    GlobalOptions.merge(Options.before(Ctl.GLOBAL, leading, UsageException.ERRORS), after, trailing),
+                    source,
+                    start);
         };
         try {
             return candidates(new WordCompleter(command.arguments(), options, values), rest, prefix);
@@ -104,7 +123,8 @@ record LineCompleter(Commands commands, Map<String, String> environment) {
     }
 
     private List<String> listed(Options global, Source source, String prefix) {
-        try (ClusterClient client = new ClusterClient(Connecting.settings(global, environment).withTimeout(TIMEOUT))) {
+        try (ClusterClient client =
+                new ClusterClient(Connecting.settings(global, environment).withTimeout(TIMEOUT))) {
             return matching(ListedValues.of(client, source, prefix), prefix);
         }
     }
@@ -113,13 +133,20 @@ record LineCompleter(Commands commands, Map<String, String> environment) {
         if (!before.isEmpty() && before.get(before.size() - 1).equals("--context")) {
             return matching(ContextCommands.names(environment), prefix);
         }
-        return completer.complete(before, prefix).stream().map(word -> {
-            Option option = word.contains("=") ? null : Options.named(completer.options(), word);
-            return option != null ? word + "\t" + option.description() : word.endsWith("=" + FILES) ? FILES : word;
-        }).toList();
+        return completer.complete(before, prefix).stream()
+                .map(word -> {
+                    Option option = word.contains("=") ? null : Options.named(completer.options(), word);
+                    return option != null
+                            ? word + "\t" + option.description()
+                            : word.endsWith("=" + FILES) ? FILES : word;
+                })
+                .toList();
     }
 
     private static List<String> matching(List<String> values, String prefix) {
-        return values.stream().filter(value -> value.startsWith(prefix) && PLAIN.matcher(value).matches()).toList();
+        return values.stream()
+                .filter(value ->
+                        value.startsWith(prefix) && PLAIN.matcher(value).matches())
+                .toList();
     }
 }

@@ -13,14 +13,14 @@
  */
 package org.pinion.cli.ctl;
 
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
+import org.jspecify.annotations.Nullable;
 
 /** Starts {@code ipfs-cluster-ctl}. */
 public final class Main {
@@ -37,8 +37,9 @@ public final class Main {
                         err,
                         System.getenv(),
                         Clock.systemUTC(),
-                        Terminal.of(System.getProperty("pinion.terminal"), System.getenv()), distribution())
-.run(args);
+                        Terminal.of(System.getProperty("pinion.terminal"), System.getenv()),
+                        distribution())
+                .run(args);
         out.flush();
         err.flush();
         System.exit(code);

@@ -13,10 +13,10 @@
  */
 package org.pinion.cli.ctl;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.time.Duration;
 import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClientSettings;
@@ -24,6 +24,7 @@ import org.pinion.client.ClusterClient;
 import org.pinion.client.TerminalText;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
+
 /** Finds the commands of third-party bundles. The peer is asked only about words that this program does not know. */
 final class PeerCommandLookup {
     /** A typing error should not wait long for a peer that does not respond; {@code --timeout} replaces this limit. */
@@ -42,7 +43,7 @@ final class PeerCommandLookup {
             // With no peer running the word is most likely a typing error; any other failure may hide a real command.
             if (e.code() == 401 || e.code() == 429) {
                 refusal = e;
- failure = "\nA third-party bundle may have the command, but the peer refused to list its commands.";
+                failure = "\nA third-party bundle may have the command, but the peer refused to list its commands.";
             } else if (!(e.getCause() instanceof SocketException)) {
                 failure = "\nThe peer's contributed commands could not be listed: "
                         + TerminalText.safe(String.valueOf(e.getMessage()));
@@ -59,7 +60,10 @@ final class PeerCommandLookup {
     /** The known commands, followed by the peer's other ones. */
     List<Command<? super ClientRun>> added(List<Command<? super ClientRun>> known) {
         List<Command<? super ClientRun>> all = new ArrayList<>(known);
-        commands.stream().filter(command -> known.stream().noneMatch(other -> other.spellings().contains(command.path()))).forEach(all::add);
+        commands.stream()
+                .filter(command ->
+                        known.stream().noneMatch(other -> other.spellings().contains(command.path())))
+                .forEach(all::add);
         return all;
     }
 
@@ -68,6 +72,8 @@ final class PeerCommandLookup {
         List<String> typed = selection.typed();
         boolean late = selection.rest().stream().anyMatch(GlobalOptions::choosesConnection);
         return "No help topic for '" + typed.get(typed.size() - 1) + "'" + failure
-                + (late ? "\nFor a command of a third-party bundle, put --host and the credentials before the command." : "");
+                + (late
+                        ? "\nFor a command of a third-party bundle, put --host and the credentials before the command."
+                        : "");
     }
 }

@@ -13,11 +13,12 @@
  */
 package org.pinion.cli.ctl;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
+
 /**
  * What the words of a command line select among some commands: a command, a group, or nothing.
  *
@@ -27,7 +28,12 @@ import org.pinion.client.catalogue.Command;
  * @param help whether the line asks for help before its arguments
  * @param rest the options and arguments
  */
-record Selection(List<String> typed, @Nullable Command<? super ClientRun> command, List<Command<?>> members, boolean help, List<String> rest) {
+record Selection(
+        List<String> typed,
+        @Nullable Command<? super ClientRun> command,
+        List<Command<?>> members,
+        boolean help,
+        List<String> rest) {
 
     /**
      * Selects by paths and aliases. Global options may stand between the two words.
@@ -52,7 +58,8 @@ record Selection(List<String> typed, @Nullable Command<? super ClientRun> comman
         if (at < rest.size()) {
             String second = rest.get(at);
             Command<? super ClientRun> member = spelled(commands, first + " " + second);
-            boolean belongsToBare = bare != null && (second.startsWith("-") || !bare.arguments().isEmpty());
+            boolean belongsToBare =
+                    bare != null && (second.startsWith("-") || !bare.arguments().isEmpty());
             if (member != null || !belongsToBare) {
                 rest.remove(at);
                 return new Selection(List.of(first, second), member, member == null ? members : List.of(), help, rest);
@@ -71,7 +78,8 @@ record Selection(List<String> typed, @Nullable Command<? super ClientRun> comman
         return command == null && (members.isEmpty() || typed.size() > 1);
     }
 
-    private static @Nullable Command<? super ClientRun> spelled(List<? extends Command<? super ClientRun>> commands, String words) {
+    private static @Nullable Command<? super ClientRun> spelled(
+            List<? extends Command<? super ClientRun>> commands, String words) {
         for (Command<? super ClientRun> command : commands) {
             if (command.spellings().contains(words)) {
                 return command;

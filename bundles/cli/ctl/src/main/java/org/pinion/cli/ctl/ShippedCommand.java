@@ -22,9 +22,11 @@ import org.pinion.client.catalogue.ContributedCommand;
 import org.pinion.common.features.FeatureCatalog;
 import org.pinion.common.features.FeatureEndpoints;
 import org.pinion.spi.endpoint.Parameter;
+
 /** A command of this distribution, run at a peer that may be of another release or lack its feature. */
 record ShippedCommand(ContributedCommand declared) {
-    private static final String WITHOUT_INVITATIONS = " Without invitations, start a new peer with the cluster secret and --bootstrap.";
+    private static final String WITHOUT_INVITATIONS =
+            " Without invitations, start a new peer with the cluster secret and --bootstrap.";
 
     Command<ClientRun> toCommand() {
         Command<ClientRun> command = declared.toCommand(this::requireParameters);
@@ -45,12 +47,16 @@ record ShippedCommand(ContributedCommand declared) {
         if (optional.isEmpty()) {
             return;
         }
-        List<String> known = peersDeclaration(call).parameters().stream().map(Parameter::name).toList();
+        List<String> known = peersDeclaration(call).parameters().stream()
+                .map(Parameter::name)
+                .toList();
         for (String name : optional) {
             if (!known.contains(name)) {
                 String shown = declared.form().arguments().contains(name) ? "<" + name + ">" : "--" + name;
-                throw call.failed("running " + declared.form().words(),
-                        "the peer runs another release and would ignore " + shown + ", so nothing was done; upgrade the peer, or use the ipfs-cluster-ctl of its release");
+                throw call.failed(
+                        "running " + declared.form().words(),
+                        "the peer runs another release and would ignore " + shown
+                                + ", so nothing was done; upgrade the peer, or use the ipfs-cluster-ctl of its release");
             }
         }
     }
@@ -58,7 +64,9 @@ record ShippedCommand(ContributedCommand declared) {
     /** Requests the peer's declaration of the same route, and fails with the reason if it has none. */
     private ContributedCommand peersDeclaration(ClientRun call) {
         List<ContributedCommand> all = ContributedCommand.fetch(call.client());
-        return all.stream().filter(other -> route(other).equals(route(declared))).findFirst()
+        return all.stream()
+                .filter(other -> route(other).equals(route(declared)))
+                .findFirst()
                 .orElseThrow(() -> new CtlException(CtlException.NO_SUCH_TOPIC, whyMissing(all)));
     }
 
@@ -70,11 +78,16 @@ record ShippedCommand(ContributedCommand declared) {
         String subject = "The command '" + declared.form().words() + "'";
         Optional<String> feature = FeatureEndpoints.ofPath(declared.path());
         // A Pinion peer always lists some commands, so an empty list says nothing about features.
-        if (feature.isPresent() && !ofPeer.isEmpty() && ofPeer.stream().noneMatch(other -> FeatureEndpoints.ofPath(other.path()).equals(feature))) {
+        if (feature.isPresent()
+                && !ofPeer.isEmpty()
+                && ofPeer.stream()
+                        .noneMatch(
+                                other -> FeatureEndpoints.ofPath(other.path()).equals(feature))) {
             return FeatureCatalog.needs(subject, feature.get());
         }
         return subject + " is not available: the peer is still starting, or it runs "
-                + (ofPeer.isEmpty() ? "IPFS Cluster or " : "") + "an earlier release of Pinion. Upgrade it, or name another peer with --host."
+                + (ofPeer.isEmpty() ? "IPFS Cluster or " : "")
+                + "an earlier release of Pinion. Upgrade it, or name another peer with --host."
                 + (declared.path().startsWith("/invitations") ? WITHOUT_INVITATIONS : "");
     }
 }

@@ -13,14 +13,15 @@
  */
 package org.pinion.cli.ctl;
 
-import java.util.List;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.ContributedCommand;
+
 /** Reads the commands of the distribution's bundles from the files that the build writes, one for each first word. */
 final class ShippedCommands {
     private static final String SUFFIX = ".jsonl";
@@ -34,7 +35,9 @@ final class ShippedCommands {
     /** The first words of all paths and aliases. */
     List<String> firstWords() {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString().replace(SUFFIX, "")).sorted().toList();
+            return files.map(file -> file.getFileName().toString().replace(SUFFIX, ""))
+                    .sorted()
+                    .toList();
         } catch (IOException e) {
             throw damaged(folder, e);
         }
@@ -47,13 +50,16 @@ final class ShippedCommands {
         }
         Path file = folder.resolve(first + SUFFIX);
         try {
-            return ContributedCommand.read(Files.newInputStream(file)).stream().map(declared -> new ShippedCommand(declared).toCommand()).toList();
+            return ContributedCommand.read(Files.newInputStream(file)).stream()
+                    .map(declared -> new ShippedCommand(declared).toCommand())
+                    .toList();
         } catch (IOException e) {
             throw damaged(file, e);
         }
     }
 
     private static CtlException damaged(Path path, IOException cause) {
-        return CtlException.doing("reading " + path, cause.toString().lines().findFirst().orElse("") + "; install Pinion again");
+        return CtlException.doing(
+                "reading " + path, cause.toString().lines().findFirst().orElse("") + "; install Pinion again");
     }
 }

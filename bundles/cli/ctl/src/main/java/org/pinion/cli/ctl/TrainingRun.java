@@ -102,7 +102,9 @@ public final class TrainingRun {
                     List.of("add", file.toString()),
                     List.of("get", "-o", directory.toString(), CID),
                     List.of("pin", "ls", "none"),
-                    List.of("users", "ls"), List.of(LineCompleter.NAME, "pin", "ls", "--"), List.of("--help"))) {
+                    List.of("users", "ls"),
+                    List.of(LineCompleter.NAME, "pin", "ls", "--"),
+                    List.of("--help"))) {
                 String[] all = new String[words.size() + 2];
                 all[0] = "--host";
                 all[1] = host;

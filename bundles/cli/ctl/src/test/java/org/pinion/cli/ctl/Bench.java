@@ -13,8 +13,6 @@
  */
 package org.pinion.cli.ctl;
 
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +22,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -33,6 +32,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the program against a server that answers what the test wants, and keeps what was asked and printed. */
 final class Bench implements AutoCloseable {
@@ -43,8 +43,11 @@ final class Bench implements AutoCloseable {
     final List<String> heads = new CopyOnWriteArrayList<>();
     final Map<String, String> environment = new TreeMap<>();
     Terminal terminal = Terminal.NONE;
-    @Nullable Path distribution;
- String out = "";
+
+    @Nullable
+    Path distribution;
+
+    String out = "";
     String err = "";
     private final Map<String, List<String>> answers = new ConcurrentHashMap<>();
     private final ServerSocket server;
@@ -94,8 +97,9 @@ final class Bench implements AutoCloseable {
                         new PrintStream(told, false, StandardCharsets.UTF_8),
                         environment,
                         Clock.fixed(NOW, ZoneOffset.UTC),
-                        terminal, distribution)
-.run(words);
+                        terminal,
+                        distribution)
+                .run(words);
         out = printed.toString(StandardCharsets.UTF_8);
         err = told.toString(StandardCharsets.UTF_8);
         return code;

@@ -313,18 +313,19 @@ class CtlTest {
 
     @Test
     void aTerminalGetsABriefTableUnlessTextIsAskedFor() {
-bench.answer("GET /allocations", pin(CID, "notes", "2026-11-22T09:00:00Z"));
-bench.run("pin", "ls");
-String piped = bench.out;
-bench.terminal = new Terminal(true, true, false, 60, 24);
-bench.run("pin", "ls");
-assertThat(bench.out).isEqualToNormalizingWhitespace("CID NAME COPIES ADDED EXPIRES " + CID + " notes all 3h ago");
-bench.run("--enc", "text", "pin", "ls");
-assertThat(bench.out).isEqualTo(piped).contains(" | notes | ");
-}
+        bench.answer("GET /allocations", pin(CID, "notes", "2026-11-22T09:00:00Z"));
+        bench.run("pin", "ls");
+        String piped = bench.out;
+        bench.terminal = new Terminal(true, true, false, 60, 24);
+        bench.run("pin", "ls");
+        assertThat(bench.out)
+                .isEqualToNormalizingWhitespace("CID NAME COPIES ADDED EXPIRES " + CID + " notes all 3h ago");
+        bench.run("--enc", "text", "pin", "ls");
+        assertThat(bench.out).isEqualTo(piped).contains(" | notes | ");
+    }
 
-@Test
-void tablesFitTheTerminal() {
+    @Test
+    void tablesFitTheTerminal() {
         bench.answer("GET /allocations", pin(CID, "a long name with words in it", "2026-01-02T00:00:00Z"));
         assertThat(bench.run("--enc", "table", "pin", "ls")).isZero();
         assertThat(bench.out)

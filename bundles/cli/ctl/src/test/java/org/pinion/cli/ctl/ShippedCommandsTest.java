@@ -1,16 +1,30 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
 package org.pinion.cli.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class ShippedCommandsTest {
     private static final String LIST = """
@@ -41,7 +55,12 @@ class ShippedCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"failures ls,GET /failed", "failed,GET /failed", "failures --enc json,GET /failed", "failed drop,POST /failed/drop"})
+    @CsvSource({
+        "failures ls,GET /failed",
+        "failed,GET /failed",
+        "failures --enc json,GET /failed",
+        "failed drop,POST /failed/drop"
+    })
     void aCommandAndItsAliasesSendOneRequest(String line, String request) {
         bench.answer(request, "{}");
         assertThat(bench.run(line.split(" "))).isZero();
@@ -49,10 +68,20 @@ class ShippedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"failures --help", "failures help", "help failures", "failed -h", "failures ls --help", "failures --enc json -h"})
+    @ValueSource(
+            strings = {
+                "failures --help",
+                "failures help",
+                "help failures",
+                "failed -h",
+                "failures ls --help",
+                "failures --enc json -h"
+            })
     void helpSendsNothingAndHidesTheAliases(String line) {
         assertThat(bench.run(line.split(" "))).isZero();
-        assertThat(bench.out).contains("ipfs-cluster-ctl failures ls\n      lists them").doesNotContain("ctl failed", "drop");
+        assertThat(bench.out)
+                .contains("ipfs-cluster-ctl failures ls\n      lists them")
+                .doesNotContain("ctl failed", "drop");
         assertThat(bench.requests).isEmpty();
     }
 
@@ -72,7 +101,8 @@ class ShippedCommandsTest {
 
     @Test
     void aThirdPartyCommandJoinsAShippedGroupAndStaysAtThePeerThatDeclaredIt() {
-        bench.answer("GET /commands", LIST + "{\"words\":\"failures mail\",\"method\":\"POST\",\"path\":\"/mail\"}").answer("POST /mail", "{\"sent\":1}");
+        bench.answer("GET /commands", LIST + "{\"words\":\"failures mail\",\"method\":\"POST\",\"path\":\"/mail\"}")
+                .answer("POST /mail", "{\"sent\":1}");
         assertThat(bench.run("failures", "mail", "--enc", "json")).isZero();
         assertThat(bench.out).contains("\"sent\": 1");
         assertThat(bench.run("failures", "mail", "--host", bench.host())).isOne();
@@ -100,11 +130,17 @@ class ShippedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"failures ls --enc json --host HOST", "failures -l HOST --enc=json ls", "--enc table version --enc json -l HOST"})
+    @ValueSource(
+            strings = {
+                "failures ls --enc json --host HOST",
+                "failures -l HOST --enc=json ls",
+                "--enc table version --enc json -l HOST"
+            })
     void globalOptionsStandAnywhereAndLaterOnesWin(String line) {
         bench.answer("GET /failed", "{\"version\":\"1\"}").answer("GET /version", "{\"version\":\"1\"}");
         String unreachable = "--host /unix" + distribution.resolve("none.sock") + " ";
-        assertThat(bench.runAlone((unreachable + line.replace("HOST", bench.host())).split(" "))).isZero();
+        assertThat(bench.runAlone((unreachable + line.replace("HOST", bench.host())).split(" ")))
+                .isZero();
         assertThat(bench.out).contains("\"version\": \"1\"");
     }
 
@@ -113,7 +149,8 @@ class ShippedCommandsTest {
         bench.answer("GET /commands", REMOVE).answer("POST /failed/drop", "{}");
         assertThat(bench.run("--secret", "00", "failures", "rm")).isZero();
         assertThat(bench.run("failures", "rm", "--secret", "mine")).isZero();
-        assertThat(bench.requests).containsExactly("POST /failed/drop", "GET /commands", "POST /failed/drop?secret=mine");
+        assertThat(bench.requests)
+                .containsExactly("POST /failed/drop", "GET /commands", "POST /failed/drop?secret=mine");
     }
 
     @Test
@@ -132,10 +169,23 @@ class ShippedCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"fail,failures", "help fail,failures", "'failures ',ls rm", "-t 5 failures --enc json r,rm", "failed drop --dr,--dry-run",
-        "pin ls --enc=t,--enc=text --enc=table", "--enc ta,table", "'--host ',''", "'add ',:files", "pin add --file=x,:files", "completion f,fish", "'nonsense ',''"})
+    @CsvSource({
+        "fail,failures",
+        "help fail,failures",
+        "'failures ',ls rm",
+        "-t 5 failures --enc json r,rm",
+        "failed drop --dr,--dry-run",
+        "pin ls --enc=t,--enc=text --enc=table",
+        "--enc ta,table",
+        "'--host ',''",
+        "'add ',:files",
+        "pin add --file=x,:files",
+        "completion f,fish",
+        "'nonsense ',''"
+    })
     void wordsAreCompletedWithoutAPeer(String line, String expected) {
-        assertThat(bench.runAlone(("__complete --host " + bench.host() + " " + line).split(" ", -1))).isZero();
+        assertThat(bench.runAlone(("__complete --host " + bench.host() + " " + line).split(" ", -1)))
+                .isZero();
         assertThat(bench.out.replaceAll("(\t.*)?\n", " ").strip()).isEqualTo(expected);
         assertThat(bench.requests).isEmpty();
     }
@@ -147,10 +197,12 @@ class ShippedCommandsTest {
         assertThat(bench.out).isEqualTo("ada\n");
     }
 
-@Test
-void aPeerThatCannotInviteIsExplained() throws IOException {
-Files.writeString(distribution.resolve("lib/programs/commands/peers.jsonl"), "{\"words\":\"peers invite\",\"method\":\"POST\",\"path\":\"/invitations\"}");
-assertThat(bench.run("peers", "invite")).isEqualTo(3);
-assertThat(bench.err).contains("IPFS Cluster or an earlier release", "--bootstrap");
-}
+    @Test
+    void aPeerThatCannotInviteIsExplained() throws IOException {
+        Files.writeString(
+                distribution.resolve("lib/programs/commands/peers.jsonl"),
+                "{\"words\":\"peers invite\",\"method\":\"POST\",\"path\":\"/invitations\"}");
+        assertThat(bench.run("peers", "invite")).isEqualTo(3);
+        assertThat(bench.err).contains("IPFS Cluster or an earlier release", "--bootstrap");
+    }
 }

@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +34,7 @@ import org.pinion.client.command.Option;
 /** The tables of commands and options in {@code docs/}, which {@code ./pinion pages} writes. */
 class CommandPagesTest {
     private static final Path DOCS = Path.of("../../../docs");
-    
+
     private static final String COMMANDS = "| command | example | what it does |";
     private static final String OPTIONS = "| option | of | default | what it means |";
 
