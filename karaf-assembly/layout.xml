@@ -56,7 +56,7 @@
       <jvmarg value="-XX:TieredStopAtLevel=1" />
       <classpath>
         <fileset dir="${dist}" includes="system/org/pinion/**/*.jar" />
-        <fileset dir="${dist}" includes="lib/boot/*.jar,system/**/*.jar" excludes="system/org/pinion/**" />
+        <fileset dir="${dist}" includes="lib/boot/*.jar,system/**/*.jar" excludes="system/org/pinion/**,system/org/ops4j/**" />
       </classpath>
       <arg value="${dist}" />
     </java>

@@ -114,7 +114,7 @@ public final class TrainingRun {
                 new Ctl(out, err, Map.of(), clock, terminal, Main.distribution()).run(all);
             }
             // Every command of a user who has signed in reads the contexts.
-            Ctl signedIn = new Ctl(out, err, Map.of(ContextFile.VARIABLE, contexts.toString()), clock, terminal);
+            Ctl signedIn = new Ctl(out, err, Map.of(ContextFile.VARIABLE, contexts.toString()), clock, terminal, null);
             if (signedIn.run("login", host) == 0) {
                 signedIn.run("id");
             }
