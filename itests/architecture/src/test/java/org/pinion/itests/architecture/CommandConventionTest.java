@@ -13,6 +13,7 @@
  */
 package org.pinion.itests.architecture;
 
+import org.pinion.cli.ctl.BuiltInCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
@@ -35,7 +36,7 @@ import org.pinion.spi.endpoint.EndpointCommand;
 /** Every shipped command, built in or declared with an endpoint, follows the convention in {@code docs/develop/endpoints.md}. */
 class CommandConventionTest {
     private static final Set<String> SINGLE_WORDS = words(
-            "add cat completion explain follower-template get id login logout ls overview publish recover status sync version whoami");
+            "add cat commands completion explain follower-template get id login logout ls overview publish recover status sync version whoami");
 
     /** The nouns of IPFS Cluster, and things of which a cluster has one. */
     private static final Set<String> SINGULAR_NOUNS =
@@ -81,7 +82,7 @@ class CommandConventionTest {
     }
 
     private static List<Command<?>> commands() {
-        List<Command<?>> all = new ArrayList<>(Catalogue.all());
+        List<Command<?>> all = new ArrayList<>(BuiltInCommands.all());
         DECLARED.forEach(endpoint ->
                 all.add(ContributedCommand.of(endpoint).orElseThrow().toCommand()));
         return all;
