@@ -13,7 +13,6 @@
  */
 package org.pinion.itests.architecture;
 
-import org.pinion.cli.ctl.BuiltInCommands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
@@ -25,7 +24,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.pinion.client.catalogue.Catalogue;
+import org.pinion.cli.ctl.BuiltInCommands;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.ContributedCommand;
 import org.pinion.client.catalogue.json.ReadableValues;
