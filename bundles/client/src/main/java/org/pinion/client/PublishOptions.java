@@ -43,6 +43,9 @@ public final class PublishOptions {
 
     /** Metadata of the version's pin, in addition to what the name remembers. */
     public PublishOptions withMetadata(Map<String, String> metadata) {
+        if (metadata.isEmpty()) {
+            return this;
+        }
         return new PublishOptions(
                 storage.with(
                         "metadata",

@@ -61,7 +61,6 @@ public final class PublishingCalls {
      *
      * @param options those with which it will be published
      * @param sender reads and sends the files on another thread than the caller's
-     *
      * @throws IOException if the files cannot be read
      */
     public NameUpload upload(String name, AddSource files, PublishOptions options, Executor sender) throws IOException {
