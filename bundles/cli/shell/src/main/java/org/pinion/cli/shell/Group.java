@@ -110,8 +110,7 @@ final class Group extends CompletedCommand {
         }
         if (member == null) {
             UnknownCommand.requireFeature(name + " " + word);
-            ShellFailure wrong = ShellFailure.usage("cluster:" + name + " needs one of the subcommands "
-                    + String.join(", ", verbs()) + (word.isEmpty() ? "" : ", not \"" + word + "\""));
+            ShellFailure wrong = ShellFailure.usage(unknown(word));
             throw new CommandException(String.valueOf(wrong.getMessage()), wrong);
         }
         return member.execute(session, arguments.subList(1, arguments.size()));
@@ -127,5 +126,13 @@ final class Group extends CompletedCommand {
             return member.candidatesAfter(before.subList(1, before.size()), prefix);
         }
         return own == null ? List.of() : own.candidatesAfter(before, prefix);
+    }
+
+    private String unknown(String verb) {
+        if (ConfigCommands.POLICY_SET.equals(name + " " + verb)) {
+            return "use cluster:config-set --cluster to change all peers as ctl does, or cluster:config-set to change this one";
+        }
+        return "cluster:" + name + " needs one of the subcommands " + String.join(", ", verbs())
+                + (verb.isEmpty() ? "" : ", not \"" + verb + "\"");
     }
 }

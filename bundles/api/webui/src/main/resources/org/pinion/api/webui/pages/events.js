@@ -76,13 +76,14 @@ function detail(text) {
 /**
  * The sentence that the peer sent, with the names of peers and a link to the event's pin.
  *
- * @param {{type: string, message?: unknown, cid?: unknown, pin?: {cid: string, name: string}}} event
+ * @param {{type: string, message?: unknown, name?: unknown, cid?: unknown, pin?: {cid: string, name: string}}} event
  * @returns {(string | HTMLElement)[]}
  */
-function words({type, message, pin, cid = pin?.cid}) {
+function words({type, message, name, pin, cid = pin?.cid}) {
   const text = String(message ?? '').trim() || type;
   const at = typeof cid === 'string' && /^\w+$/.test(cid) ? text.indexOf(cid) : -1;
-  const opening = (part) => sentence(part).replace(/\.$/, '');
+  // A published name keeps its case at the start of the sentence.
+  const opening = (part) => (part.startsWith(`${name} `) ? plainly(part) : sentence(part).replace(/\.$/, ''));
   return at < 0 ? [opening(text)] : [opening(text.slice(0, at)), pinLink(cid, pin?.name || names.get(cid)), plainly(text.slice(at + cid.length))];
 }
 
