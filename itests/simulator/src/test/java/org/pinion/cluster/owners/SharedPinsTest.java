@@ -16,6 +16,7 @@ package org.pinion.cluster.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.simulator.SimulatedCluster.await;
+import static org.pinion.itests.simulator.SimulatedCluster.stub;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.osgi.framework.ServiceRegistration;
@@ -51,6 +53,8 @@ import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.placement.PlacementConstraint;
+import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.spi.records.ClusterRecords;
 
@@ -362,5 +366,54 @@ class SharedPinsTest extends OwnersFixture {
         assertThat(after.options().name()).isEqualTo("report");
         assertThat(after.options().expireAt()).isEqualTo(before.options().expireAt());
         assertThat(after.options().metadata()).doesNotContainKey("pinion.note");
+    }
+
+    /** Every rule allows only this peer. */
+    private void rulesAllowOnly(SimulatedPeer allowed) {
+        PlacementConstraint only = peer -> peer.equals(allowed.id)
+                ? PlacementConstraint.Verdict.PERMITTED
+                : new PlacementConstraint.Verdict("is not required", true, "");
+        Function<Pin, PlacementConstraint> rules =
+                pin -> PinDerivation.hasRules(pin.options()) ? only : PlacementConstraint.NONE;
+        cluster.peers.forEach(peer -> peer.process()
+                .services
+                .put(
+                        PlacementRules.class,
+                        stub(
+                                PlacementRules.class,
+                                Map.of(
+                                        "hasDefaults",
+                                        none -> false,
+                                        "validate",
+                                        options -> options[0],
+                                        "snapshot",
+                                        none -> rules))));
+    }
+
+    @Test
+    void anAdministratorChangesRulesAndReplicationInOneEdit() {
+        rulesAllowOnly(c);
+        a.as(ADMIN).pin(pin(X, options -> options.replication(2, 2)));
+        PinMerger editor = a.as(ADMIN).service(PinMerger.class);
+        await(editor.edit(
+                pin(X, options -> options.metadata(Map.of(PlacementRules.METADATA_PREFIX + "require", "peer=c"))),
+                PinMerge.KEEP));
+        cluster.settle();
+        assertThat(b.pin(X).orElseThrow().allocations()).containsExactly(c.id);
+
+        await(editor.edit(pin(X, options -> options.replication(3, 0)), new PinMerge(Set.of("require"), true)));
+        assertThat(a.pin(X).orElseThrow().allocations()).hasSize(3);
+    }
+
+    @Test
+    void theRulesOfANameOutlastOtherOwnersAndApplyToItsNextVersion() {
+        rulesAllowOnly(c);
+        a.operator().lines("NamePublish", "name=a", "cid=" + X);
+        a.operator().lines("NamePublish", "name=site", "cid=" + X, "replication-min=1", "require=peer=c");
+        a.operator().lines("NamePublish", "name=z", "cid=" + X);
+        a.operator().lines("NamePublish", "name=site", "cid=" + Y);
+        cluster.settle();
+        assertThat(b.pin(X).orElseThrow().allocations()).containsExactly(c.id);
+        assertThat(b.pin(Y).orElseThrow().allocations()).containsExactly(c.id);
     }
 }

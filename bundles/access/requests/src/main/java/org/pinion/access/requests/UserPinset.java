@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -104,13 +105,26 @@ final class UserPinset implements Pinset, PinMerger, PinReplacer {
         metadata.keySet().removeIf(key -> key.startsWith(RequestChanges.RESERVED));
         Pin requested =
                 given.withOptions(given.options().toBuilder().metadata(metadata).build());
-        return sources.merger()
-                .get()
-                .merge(hasOperator ? pin : complete, merge)
-                .thenCompose(shared -> changes.start(() -> {
-                    changes.pin(caller, new RequestChanges.Wish(requested, merge));
-                    return new Result(get(pin.cid()).orElse(shared.pin()), true);
-                }));
+        Supplier<CompletionStage<Result>> editRequest =
+                () -> changes.start(() -> changes.pin(caller, new RequestChanges.Wish(requested, merge)));
+        Supplier<CompletionStage<Result>> editOperators =
+                () -> changes.start(() -> sources.merger().get().merge(hasOperator ? pin : complete, merge))
+                        .thenCompose(result -> result);
+        // New rules may not allow the copies that the request still asks for. They are checked before it gives those
+        // up.
+        boolean requestFirst = hasReservedMetadata(pin.options())
+                && complete.options().replicationMin() < request.pin().options().replicationMin();
+        return requestFirst
+                ? sources.pinset()
+                        .get()
+                        .allocateBlocks(complete)
+                        .thenCompose(peers -> editRequest.get())
+                        .thenCompose(first -> editOperators.get())
+                : editOperators
+                        .get()
+                        .thenCompose(first -> editRequest.get())
+                        .thenCompose(last ->
+                                changes.start(() -> new Result(get(pin.cid()).orElse(last.pin()), true)));
     }
 
     private CompletionStage<Result> change(Pin pin, @Nullable PinMerge merge) {

@@ -65,13 +65,14 @@ final class PinEdits {
     private static void set(CommandRun call) {
         PinOptions options = PinFlags.read(call, text -> null).build();
         Set<String> cleared = cleared(call, CLEARABLE);
-        if (call.arguments().isEmpty() || (options.equals(PinOptions.NONE) && cleared.isEmpty())) {
+        List<Cid> cids = call.arguments().stream().map(call::cid).toList();
+        if (cids.isEmpty() || (options.equals(PinOptions.NONE) && cleared.isEmpty())) {
             throw call.wrong(
                     "parsing arguments",
                     "pin set needs a pin and an option to change, such as --name; --clear removes one");
         }
         PinEditCalls edits = client(call).client().pinEdits();
-        for (Cid cid : call.arguments().stream().map(call::cid).toList()) {
+        for (Cid cid : cids) {
             PinCommands.print(call, edits.edit(cid, options, new PinMerge(cleared, true)), true);
         }
     }

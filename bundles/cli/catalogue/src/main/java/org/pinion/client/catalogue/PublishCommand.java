@@ -48,6 +48,8 @@ final class PublishCommand {
             --clean-urls, --not-found-page, metadata, placement rules and replication factors are remembered \
             for later versions. Versions do not expire; --keep limits them. \
             Switch a flag off as in --clean-urls=false.
+            Publishing needs the role manage or a token for that name. Users with the role own can publish after \
+            an administrator has run "config set access.selfservice.names 5".
             """;
 
     private static final List<String> REMEMBERED = List.of("metadata", "require", "exclude", "spread");

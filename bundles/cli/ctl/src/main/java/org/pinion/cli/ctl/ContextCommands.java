@@ -35,6 +35,8 @@ final class ContextCommands {
             If the API needs a token and neither --token nor CLUSTER_TOKEN gives one, login asks for it. An \
             administrator creates tokens with "tokens create". A password in --basic-auth is exchanged for a token \
             and is not stored. Without a URL, login uses the address that other commands would use.
+            A new peer serves only its own machine, at http://127.0.0.1:9094; its setting \
+            api.restapi.http_listen_multiaddress opens it to others.
             """;
 
     private ContextCommands() {}

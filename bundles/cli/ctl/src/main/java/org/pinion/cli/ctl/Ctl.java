@@ -265,6 +265,10 @@ public final class Ctl {
             out.print(terminal.screen() && json == null ? "" : errorText(e, message, json));
             out.flush();
             err.println("error: " + message + "\n" + connectionAdvice(e));
+            Connecting.target(global, environment)
+                    .context()
+                    .ifPresent(context -> err.println("That is the address of the context " + context.name()
+                            + "; \"contexts ls\" lists the others."));
             return FAILED;
         }
         String text = errorText(e, message, json);
