@@ -110,14 +110,23 @@ class ImportTest {
                     .contains("status 401", "PINNING_SERVICE_TOKEN");
             // A peer names only public addresses as delegates.
             String node = service.ctlJson("id").at("/ipfs/addresses/0").asText();
-            Program.Result first =
-                    peer.ctl("import", "pinning-service", "--token-file", tokenFile, "--origins", node, url);
+            Program.Result first = peer.ctl(
+                    "import",
+                    "pinning-service",
+                    "--token-file",
+                    tokenFile,
+                    "--origins",
+                    node,
+                    "--wait-timeout",
+                    "60s",
+                    url);
 
             assertThat(first.exitCode()).as(first.toString()).isEqualTo(1);
             assertThat(first.out())
+                    .as(() -> peer.get("/pins/" + unavailable).body() + peer.log())
                     .contains(
                             "imported " + site.cid() + " site",
-                            "failed " + unavailable + ": in the pin set with 0 copies")
+                            "failed " + unavailable + ": in the pin set with 0 copies; pin_error")
                     .endsWith("2 imported, 0 already in the cluster, 1 failed\n");
             assertThat(site.isStoredOn(peer)).isTrue();
             assertThat(peer.get("/allocations/" + site.cid()).body()).contains("\"owner\":\"ada\"");
