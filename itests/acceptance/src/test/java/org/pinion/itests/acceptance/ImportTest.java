@@ -123,7 +123,7 @@ class ImportTest {
 
             assertThat(first.exitCode()).as(first.toString()).isEqualTo(1);
             assertThat(first.out())
-                    .as(() -> peer.get("/pins/" + unavailable).body() + peer.log())
+                    .as("%s", peer.get("/pins/" + unavailable).body() + peer.log())
                     .contains(
                             "imported " + site.cid() + " site",
                             "failed " + unavailable + ": in the pin set with 0 copies; pin_error")
