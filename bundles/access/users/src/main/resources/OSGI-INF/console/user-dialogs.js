@@ -25,7 +25,7 @@ const ROLES = [
   ['manage', 'manage: changes and removes all pins'], ['admin', 'admin: also changes the cluster and its users'],
 ];
 const CONFIRMATION_REQUIRED = 428;
-const LIFETIMES = [ ['24h', 'In a day'], ['720h', 'In 30 days'], ['2160h', 'In 90 days'], ['8760h', 'In a year']];
+const LIFETIMES = [['24h', 'In a day'], ['720h', 'In 30 days'], ['2160h', 'In 90 days'], ['8760h', 'In a year']];
 
 /**
  * @param {string} label

@@ -16,6 +16,7 @@ package org.pinion.access.users;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.Predicate;
+import org.pinion.common.Confirmation;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -27,9 +28,10 @@ import org.pinion.toolkit.internal.SelfService;
 /** Keeps administrators from losing their access to the APIs without knowing it. Any thread; blocks on the disk. */
 final class Lockout {
     /** The way back in, which needs no credentials. */
-    static final String RECOVERY = "To create an administrator's token, run this on the machine of a peer:\n"
-            + "  ipfs-cluster-service shell -c 'cluster:users-add admin'\n"
-            + "  ipfs-cluster-service shell -c 'cluster:tokens-create --user admin --role admin --name admin'";
+    private static final String RECOVERY =
+            "To create an administrator's token afterwards, run this on the machine of a peer:\n"
+                    + "  ipfs-cluster-service shell -c 'cluster:users-add admin'\n"
+                    + "  ipfs-cluster-service shell -c 'cluster:tokens-create --user admin --role admin --name admin'";
 
     /** The parameter that overrides {@link #check}. */
     static final Parameter FORCE =
@@ -41,6 +43,20 @@ final class Lockout {
     Lockout(UserStore store, InstantSource clock) {
         this.store = store;
         this.clock = clock;
+    }
+
+    /** Returns a warning for the hint, or nothing. A caller with a name has a password or an issuer, and keeps that access. */
+    static String confirmFirstToken(EndpointCall call, Role role) {
+        if (role == Role.ADMIN || !call.exchange().caller().user().isEmpty()) {
+            return "";
+        }
+        String warning = "Warning: the first token switches authentication on, and one with the role " + role.text()
+                + " cannot administer the cluster or create other tokens. ";
+        Confirmation.require(
+                call,
+                warning + "It is easier to cancel, and to begin with \"users add admin\","
+                        + " \"tokens create --user admin --role admin --name admin\" and \"login\". " + RECOVERY);
+        return "\n" + warning + RECOVERY;
     }
 
     /** Refuses with 409 if an administrator is about to revoke the token in use, and no other administrator's token remains. */

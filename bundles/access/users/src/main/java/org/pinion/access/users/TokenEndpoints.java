@@ -205,7 +205,10 @@ users with the role own create tokens too, which permit no more than the one in 
                 now.truncatedTo(ChronoUnit.SECONDS),
                 expires,
                 parent == null ? null : parent.token().id());
-        String hint = hint(!inUse.getAsBoolean()) + (parent == null ? confirmLockout(call, grant) : parent.hint());
+        boolean isFirst = !inUse.getAsBoolean();
+        String hint = hint(isFirst)
+                + (isFirst ? Lockout.confirmFirstToken(call, grant.role()) : "")
+                + (parent == null ? "" : parent.hint());
         UserToken shown = describe(token);
         store.add(token);
         return new NewUserToken(
@@ -288,19 +291,6 @@ users with the role own create tokens too, which permit no more than the one in 
         return hint
                 + "\nThis is the cluster's first token, so authentication is now on: the APIs of all peers refuse requests"
                 + " without credentials, except for the gateway and the metrics.";
-    }
-
-    /** Returns a warning for the hint, or nothing. A caller with a name has a password or an issuer, and keeps that access. */
-    private String confirmLockout(EndpointCall call, Token.Grant grant) {
-        if (inUse.getAsBoolean()
-                || grant.role() == Role.ADMIN
-                || !call.exchange().caller().user().isEmpty()) {
-            return "";
-        }
-        String warning = "Warning: the first token switches authentication on, and one with the role "
-                + grant.role().text() + " cannot administer the cluster or create other tokens. " + Lockout.RECOVERY;
-        Confirmation.require(call, warning);
-        return "\n" + warning;
     }
 
     /** Reads one user's tokens at a time. */
