@@ -36,6 +36,11 @@
     <!-- The second program that a test makes. -->
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.cli.catalogue</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.cli.ctl</artifactId>
       <scope>test</scope>
     </dependency>
