@@ -283,7 +283,8 @@ class CtlTest {
                     .as(line + "\n" + result.out() + result.err())
                     .isEqualTo(line.matches("peers rm .*|config diff .*|health raft") ? 2 : 0);
             assertThat(result.out()).as(line).contains(parts[1].replace("CID", CID));
-            run.add(parts[0].replaceFirst("^((peers|pin|names|state|import|config|health|ipfs) )?([a-z]+).*", "$1$3"));
+            run.add(parts[0].replaceFirst(
+                    "^((contexts|peers|pin|names|state|import|config|health|ipfs) )?([a-z]+).*", "$1$3"));
         }
         assertThat(Ctl.commands().stream().map(Command::path).filter(path -> !path.contains("-")))
                 .containsExactlyInAnyOrderElementsOf(run);
