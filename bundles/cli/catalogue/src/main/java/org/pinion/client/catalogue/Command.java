@@ -134,8 +134,9 @@ public record Command<C extends CommandRun>(
 
     /** The first of the words that it has no use for; empty = there is none. */
     public String surplus(List<String> words) {
-        boolean many = arguments.stream().anyMatch(Argument::many);
-        return many || words.size() <= arguments.size() ? "" : words.get(arguments.size());
+        return words.size() <= arguments.size() || arguments.stream().anyMatch(Argument::many)
+                ? ""
+                : words.get(arguments.size());
     }
 
     /** The first word: the command itself, or the group that it is in. */

@@ -52,7 +52,7 @@ final class ContentCommands {
                 new Command<>(
                         "ls",
                         target,
-                        "List a directory",
+                        "Lists a directory",
                         "Prints the CID, the size in bytes and the name of each entry. A directory's name ends with a"
                                 + " slash, and its size is that of all its blocks.\n" + TARGETS,
                         List.of(
@@ -63,7 +63,7 @@ final class ContentCommands {
                 new Command<>(
                         "cat",
                         target,
-                        "Print a file",
+                        "Prints a file",
                         "Writes the bytes of a file to standard output. In a terminal, control characters are replaced.\n"
                                 + TARGETS,
                         List.of(
@@ -77,7 +77,7 @@ final class ContentCommands {
                 new Command<>(
                         "get",
                         target,
-                        "Download a file or a directory",
+                        "Downloads a file or a directory",
                         """
                         Saves the content under its name in the current directory. The download is written to a \
                         .part file or directory, and gets its name only when it is complete. After an interruption, \

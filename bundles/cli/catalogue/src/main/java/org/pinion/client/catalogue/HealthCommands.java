@@ -45,7 +45,7 @@ final class HealthCommands {
                 new Command<>(
                         "health graph",
                         List.of(),
-                        "Draw the connections between peers (DOT)",
+                        "Draws the connections between peers (DOT)",
                         """
                         Collects the connections of all peers and of their IPFS nodes, and prints them as a graph in \
                         the DOT language. The encoding has no effect.
@@ -60,7 +60,7 @@ final class HealthCommands {
                 new Command<>(
                         "health metrics",
                         List.of(Argument.perhaps("name", Source.METRIC)),
-                        "List the latest metrics with a name, or all metric names",
+                        "Lists the latest metrics with a name, or all metric names",
                         """
                         Lists the unexpired metrics that the contacted peer has received from all peers. Common names \
                         are ping, freespace, reposize, pinqueue, numpin and tag:<name>; the configured informers \
@@ -72,7 +72,7 @@ final class HealthCommands {
                 new Command<>(
                         "health alerts",
                         List.of(),
-                        "List the latest alerts",
+                        "Lists the latest alerts",
                         """
                         An alert is raised when a peer's metric expires, for example because that peer is unreachable. \
                         The contacted peer keeps about a thousand alerts and lists the newest first.
@@ -83,7 +83,7 @@ final class HealthCommands {
                 new Command<>(
                         "health bandwidth",
                         List.of(),
-                        "Show the traffic on the cluster network, by protocol",
+                        "Shows the traffic on the cluster network, by protocol",
                         "Shows the bytes received and sent since the contacted peer started, and the current rates.",
                         List.of(Example.of("{}", "shows the traffic by protocol")),
                         List.of(),
@@ -91,7 +91,7 @@ final class HealthCommands {
                 new Command<>(
                         "health components",
                         List.of(),
-                        "Show whether the peer is ready, and what is missing",
+                        "Shows whether the peer is ready, and what is missing",
                         "The command succeeds even if the peer is not ready. Pinion peers only.",
                         List.of(Example.of("{}", "shows whether the peer is ready, and what is missing")),
                         List.of(),
@@ -99,7 +99,7 @@ final class HealthCommands {
                 new Command<>(
                         "health cluster",
                         List.of(),
-                        "List the problems of all peers",
+                        "Lists the problems of all peers",
                         """
                         Each problem has a stable code, the affected peer, the time it began, and a next step. \
                         docs/operate/troubleshooting.md lists all codes. The command succeeds even if there are \
@@ -111,7 +111,7 @@ final class HealthCommands {
                 new Command<>(
                         "health raft",
                         List.of(),
-                        "Show the Raft leader and the replication progress of each member",
+                        "Shows the Raft leader and the replication progress of each member",
                         """
                         Shows each member's last log index, its applied index, the number of committed entries that it \
                         has not applied, and its snapshot index. Pinion peers under Raft only.
@@ -122,7 +122,7 @@ final class HealthCommands {
                 new Command<>(
                         "ipfs gc",
                         List.of(),
-                        "Run garbage collection on the IPFS nodes",
+                        "Runs garbage collection on the IPFS nodes",
                         """
                         Removes unpinned blocks from the IPFS nodes of all peers, or of the contacted peer with \
                         --local, and prints what was removed.

@@ -80,7 +80,7 @@ final class ImportCommands {
                 new Command<>(
                         "import kubo",
                         List.of(Argument.one("address", Source.NONE)),
-                        "Copy the pins, the MFS and the blocks of a running Kubo node",
+                        "Copies the pins, the MFS and the blocks of a running Kubo node",
                         KUBO + BOTH,
                         List.of(
                                 Example.of("{} --dry-run 127.0.0.1:5001", "lists what would be copied from Kubo"),
@@ -92,7 +92,7 @@ final class ImportCommands {
                 new Command<>(
                         "import pinning-service",
                         List.of(Argument.one("url", Source.NONE)),
-                        "Pin everything that a pinning service lists",
+                        "Pins everything that a pinning service lists",
                         SERVICE + BOTH,
                         List.of(Example.of(
                                 "{} --token-file token.txt https://pins.example/psa",

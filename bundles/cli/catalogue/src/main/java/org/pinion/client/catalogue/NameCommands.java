@@ -40,28 +40,30 @@ final class NameCommands {
                 new Command<>(
                         "names rollback",
                         List.of(name, Argument.perhaps("version|cid", Source.CID)),
-                        "Switch a name back to an earlier version",
+                        "Switches a name back to an earlier version",
                         "Without a version it restores the previous one, and repeating it goes further back. \"names history\" lists the versions.",
                         List.of(
                                 Example.of("{} blog", "undoes the last publish"),
                                 Example.of("{} blog v2", "restores the second version")),
                         List.of(NameCalls.waitTimeout(), Option.flag("print the /ipns/ path only", "quiet", "q")),
-                        NameCommands::rollBack, List.of("name rollback")),
+                        NameCommands::rollBack,
+                        List.of("name rollback")),
                 new Command<>(
                         "names import-key",
                         List.of(name, file),
-                        "Give a name the key of an existing IPNS name",
+                        "Gives a name the key of an existing IPNS name",
                         "The file is one that \"ipfs key export\" writes, in either format. The name keeps the key's address, and continues above its sequence. Stop publishing with that key elsewhere.",
                         List.of(Example.of("{} blog blog.key", "takes over the address of a key from Kubo")),
                         List.of(Option.text(
                                 "0",
                                 "the last sequence that the key signed, in case the network lacks its record",
                                 "sequence")),
-                        NameCommands::importKey, List.of("name import-key")),
+                        NameCommands::importKey,
+                        List.of("name import-key")),
                 new Command<>(
                         "names export-key",
                         List.of(name, file),
-                        "Write the private key of a name to a new file",
+                        "Writes the private key of a name to a new file",
                         "\"ipfs key import\" reads the file. Whoever has it can publish under the name's address.",
                         List.of(Example.of("{} blog blog.key", "saves the key, for Kubo or as a backup")),
                         List.of(Option.text(
@@ -69,7 +71,8 @@ final class NameCommands {
                                 "libp2p-protobuf-cleartext or pem-pkcs8-cleartext",
                                 "format",
                                 "f")),
-                        NameCommands::exportKey, List.of("name export-key")));
+                        NameCommands::exportKey,
+                        List.of("name export-key")));
     }
 
     private static void rollBack(CommandRun call) {

@@ -38,7 +38,7 @@ final class PeerCommands {
                 new Command<>(
                         "id",
                         List.of(),
-                        "Show the identity of the peer",
+                        "Shows the identity of the peer",
                         "Shows the ID, name and addresses of the peer and of its IPFS node.",
                         List.of(Example.of("{}", "shows the identity of the peer and of its IPFS node")),
                         List.of(),
@@ -46,7 +46,7 @@ final class PeerCommands {
                 new Command<>(
                         "version",
                         List.of(),
-                        "Show the version of the peer",
+                        "Shows the version of the peer",
                         "Shows the compatible IPFS Cluster version, followed by a plus sign and the Pinion version.",
                         List.of(Example.of("{}", "shows the peer's version")),
                         List.of(),
@@ -54,7 +54,7 @@ final class PeerCommands {
                 new Command<>(
                         "peers ls",
                         List.of(),
-                        "List all peers",
+                        "Lists all peers",
                         """
                         Requests the identity of every peer and prints the responses as they arrive. Unreachable peers \
                         come last, each with its error.
@@ -65,7 +65,7 @@ final class PeerCommands {
                 new Command<>(
                         "peers rm",
                         List.of(Argument.one("peer ID|name", Source.PEER)),
-                        "Remove a peer from the cluster",
+                        "Removes a peer from the cluster",
                         """
                         A peer that is running is drained first: its pins are moved to other peers, and the command waits \
                         until they are pinned there. If they cannot be, it fails with the number of pins at risk. A peer that \
@@ -80,7 +80,7 @@ final class PeerCommands {
                 new Command<>(
                         "config diff",
                         List.of(Argument.one("peer ID|name", Source.PEER)),
-                        "List cluster-wide settings that differ on another peer",
+                        "Lists cluster-wide settings that differ on another peer",
                         """
                         Compares the settings that should be the same throughout a cluster, such as replication \
                         factors, trusted peers and allocation metrics, between the contacted peer and another one. \
@@ -93,7 +93,7 @@ final class PeerCommands {
                 new Command<>(
                         "follower-template",
                         List.of(),
-                        "Print the configuration to publish for followers",
+                        "Prints the configuration to publish for followers",
                         """
                         Prints a service.json for ipfs-cluster-follow, and warnings on standard error. It contains the \
                         cluster secret, but no private keys and no API credentials. Refused under raft and when a trusted \

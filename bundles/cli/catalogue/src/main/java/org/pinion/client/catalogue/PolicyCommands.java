@@ -39,7 +39,7 @@ final class PolicyCommands {
                 new Command<>(
                         "config get",
                         List.of(Argument.perhaps("key", Source.CONFIG_KEY)),
-                        "Show the cluster-wide settings and where their values come from",
+                        "Shows the cluster-wide settings and where their values come from",
                         "Lists the settings that the cluster policy can set, or one key or section, as they are on the contacted peer. Secrets are hidden.",
                         List.of(Example.of(
                                 "{} maintenance.repair", "shows the values of a section with their sources")),
@@ -48,7 +48,7 @@ final class PolicyCommands {
                 new Command<>(
                         "config set",
                         List.of(key, Argument.one("value", Source.CONFIG_KEY)),
-                        "Change a setting on all present and future peers",
+                        "Changes a setting on all present and future peers",
                         """
                         Validates the value and stores it in the cluster policy, which overrides service.json. Keys that depend \
                         on each other are set together, with a JSON object as the value of their section. The value - is read \
@@ -61,7 +61,7 @@ final class PolicyCommands {
                 new Command<>(
                         "config unset",
                         List.of(key),
-                        "Take a setting out of the cluster policy",
+                        "Takes a setting out of the cluster policy",
                         "Each peer uses the value in its own service.json again. Keys that depend on each other are unset together.",
                         List.of(Example.of("{} maintenance.trash.retention", "lets each peer use its own value again")),
                         List.of(),

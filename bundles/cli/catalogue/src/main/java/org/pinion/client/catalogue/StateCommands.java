@@ -46,7 +46,7 @@ final class StateCommands {
                 new Command<>(
                         "state export",
                         List.of(),
-                        "Export the pin set while the cluster runs",
+                        "Exports the pin set while the cluster runs",
                         """
                         Writes a snapshot of the pin set, one pin per line, in the format that ipfs-cluster-service \
                         state export writes on a stopped peer. The encoding has no effect. With --file, the file \
@@ -59,7 +59,7 @@ final class StateCommands {
                 new Command<>(
                         "state import",
                         List.of(Argument.perhaps("file", Source.FILE)),
-                        "Import pins while the cluster runs",
+                        "Imports pins while the cluster runs",
                         """
                         Adds the pins from a file or from standard input to the pin set, and updates existing pins \
                         that differ. With --replace, pins that are not in the file are removed. Each pin keeps its \
@@ -84,7 +84,7 @@ final class StateCommands {
                 new Command<>(
                         "state compact",
                         List.of(),
-                        "Compact the stored history while the cluster runs",
+                        "Compacts the stored history while the cluster runs",
                         """
                         Prunes old deltas and tombstones on this peer, so that its disk usage depends on the current \
                         pins instead of on all past changes. The pin set does not change, and compaction can be \

@@ -44,7 +44,7 @@ final class StatusCommands {
                 new Command<>(
                         "recover",
                         List.of(Argument.perhaps("CID", Source.CID)),
-                        "Retry failed pins and unpins",
+                        "Retries failed pins and unpins",
                         """
                         Queues failed pin and unpin operations again, and prints the resulting status of the CID, or \
                         of everything that was queued.
@@ -55,7 +55,7 @@ final class StatusCommands {
                 new Command<>(
                         "sync",
                         List.of(Argument.perhaps("CID", Source.CID)),
-                        "Compare statuses with the IPFS nodes",
+                        "Compares statuses with the IPFS nodes",
                         """
                         Makes the peers check immediately what their IPFS nodes have pinned. Prints the status of the \
                         CID, or of everything that changed or is in error. This command comes from IPFS Cluster 0.11.
@@ -84,7 +84,7 @@ final class StatusCommands {
         return new Command<>(
                 "status",
                 List.of(Argument.any("CID", Source.CID)),
-                "Show the status of pins on the peers",
+                "Shows the status of pins on the peers",
                 """
                 Shows the status of each item of the pin set on each peer, with any errors. --filter shows only the \
                 peers that have one of the given statuses. --filter and --name do not apply when CIDs are given.

@@ -90,7 +90,7 @@ final class Commands {
         return new Command<>(
                 LIST,
                 List.of(),
-                "List all commands",
+                "Lists all commands",
                 "",
                 List.of(
                         Example.of("{}", "lists the commands of this program, one per line"),

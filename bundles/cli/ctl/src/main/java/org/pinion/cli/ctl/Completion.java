@@ -35,7 +35,7 @@ final class Completion {
         return new Command<>(
                 NAME,
                 List.of(Argument.one(String.join("|", SHELLS), Source.NONE)),
-                "Print a completion script for a shell",
+                "Prints a completion script for a shell",
                 "The script completes commands, options and files without a peer, and asks the peer for the names of users, tokens and sites. Put the line for your shell into its startup file; in zsh, after compinit.",
                 List.of(
                         Example.outside("source <({} bash)", "enables completion in bash"),

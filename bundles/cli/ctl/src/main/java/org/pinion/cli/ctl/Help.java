@@ -27,7 +27,7 @@ final class Help {
     private static final HelpText FORM = new HelpText(118, 38);
     private static final HelpPage PAGE = new HelpPage(FORM, path -> Ctl.NAME + " " + path, true);
 
-    static final String SUMMARY = "Show the options and examples of a command";
+    static final String SUMMARY = "Shows the options and examples of a command";
 
     private static final Option HELP =
             Option.flag("show help; global options, such as --enc json, work here too", "help", "h");

@@ -133,7 +133,7 @@ class ContributedCommandsTest {
                 "trash|Lists the trash",
                 "trash --help|Lists the trash",
                 "trash help restore|(required)",
-                "help peers nonsense|List all peers",
+                "help peers nonsense|Lists all peers",
                 "commands --contributed|ipfs-cluster-ctl trash ls - Lists the trash"
             })
     void helpComesFromThePeer(String words, String expected) {
