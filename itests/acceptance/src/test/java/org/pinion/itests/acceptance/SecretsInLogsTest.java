@@ -270,7 +270,7 @@ class SecretsInLogsTest {
         String token = keep(shell("cluster:tokens-create --user admin --role read --name pasted"));
         try (ShellClient client = ShellClient.connect(peer.folder())) {
             List<String> commands = client.complete("cluster:");
-            assertThat(commands).contains("cluster:pin-add", "cluster:tokens-revoke");
+            assertThat(commands).contains("cluster:pin-add", "cluster:tokens-rm");
             for (String command : commands) {
                 shell(command + " " + token);
             }

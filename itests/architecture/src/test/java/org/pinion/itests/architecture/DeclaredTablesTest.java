@@ -35,7 +35,8 @@ import org.pinion.spi.endpoint.EndpointCommand;
 /** The tables that {@code ./pinion pages} derives from the declarations of all bundles. */
 class DeclaredTablesTest {
     private static final Set<String> CORE = Set.of("pinion-api-restapi", "pinion-cluster", "pinion-state");
-    private static final Set<String> ON_OTHER_PAGES = Set.of("pinion-api-restapi", "pinion-api-content");
+    private static final Set<String> ON_OTHER_PAGES =
+            Set.of("pinion-api-restapi", "pinion-api-content", "pinion-access-oidc");
     private static final String TABLE_HEAD = "| endpoint | command | description |\n|---|---|---|\n";
 
     @Test

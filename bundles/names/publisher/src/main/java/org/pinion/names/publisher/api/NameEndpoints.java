@@ -266,7 +266,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND,
                         name + " has no " + (isChosen ? "version " + call.text("cid") : "earlier version")
-                                + "; \"name history  " + name + "\" lists its versions"));
+                                + "; \"name history " + name + "\" lists its versions"));
         if (!history.kept().contains(target.cid()) && !pins.isPinned(target.cid())) {
             throw new HttpStatusException(
                     409,
