@@ -87,7 +87,7 @@ final class AddCommand {
         return new Command<>(
                 "add",
                 List.of(new Argument("path", true, true, Source.FILE)),
-                "Add files and directories and pin them; - is standard input",
+                "Adds files and directories and pins them; - is standard input",
                 ABOUT,
                 List.of(
                         Example.of(

@@ -63,7 +63,7 @@ final class PinCommands {
         return new Command<>(
                 "pin add",
                 List.of(Argument.any("CID|Path", Source.CID)),
-                "Pin content on the cluster",
+                "Pins content on the cluster",
                 """
                 Adds items to the shared pin set. Peers are allocated, and their IPFS nodes fetch and pin the content. \
                 A path that begins with /ipfs/, /ipns/ or /ipld/ is resolved first. If any argument is malformed, \
@@ -147,7 +147,7 @@ final class PinCommands {
         return new Command<>(
                 "pin rm",
                 List.of(Argument.any("CID|Path", Source.CID)),
-                "Unpin content",
+                "Unpins content",
                 """
                 Removes items from the shared pin set immediately; the IPFS nodes unpin them afterwards. The status is \
                 printed one second later. --file unpins a list in any format that pin add --file takes.
@@ -175,7 +175,7 @@ final class PinCommands {
         return new Command<>(
                 "pin update",
                 List.of(Argument.one("existing-CID", Source.CID), Argument.one("new-CID|Path", Source.CID)),
-                "Pin content with the options of an existing pin",
+                "Pins content with the options of an existing pin",
                 """
                 The new pin gets the options and allocations of the existing pin, so the IPFS nodes fetch only the \
                 blocks that differ. The existing pin stays until pin rm removes it.
@@ -208,7 +208,7 @@ final class PinCommands {
         return new Command<>(
                 "pin ls",
                 List.of(Argument.perhaps("CID", Source.CID)),
-                "List the pin set, or one pin",
+                "Lists the pin set, or one pin",
                 """
                 Lists what the cluster should keep, and on which peers; status shows what the peers have actually \
                 pinned. --filter, --name and --search apply only without a CID. The types are pin (ordinary pins), meta-pin \

@@ -48,7 +48,7 @@ final class PinEdits {
         return new Command<>(
                 "pin set",
                 List.of(Argument.some("CID|Path", Source.CID)),
-                "Change some options of a pin and keep the others",
+                "Changes some options of a pin and keeps the others",
                 """
                 Only the given options change, and metadata changes key by key. To move copies, use --require or \
                 --exclude. A pin with several owners keeps the copies and the lifetime that the others need. Pinion peers only.

@@ -86,7 +86,7 @@ final class PublishCommand {
         return new Command<>(
                 "publish",
                 List.of(Argument.perhaps("path|cid", Source.FILE)),
-                "Replicate a directory or CID, then switch a name to it",
+                "Replicates a directory or CID, then switches a name to it",
                 ABOUT,
                 List.of(
                         Example.of("{} ./dist --name blog", "publishes a site"),

@@ -73,8 +73,15 @@ final class Connecting {
         boolean checkCertificate = global.has("no-check-certificate")
                 ? !global.flag("no-check-certificate")
                 : target.context.map(Context::checkCertificate).orElse(true);
+        // Every command comes here, and streams would load about twenty more classes.
+        List<Multiaddr> addresses = new ArrayList<>();
+        boolean libp2p = false;
+        for (ApiAddress host : target.hosts) {
+            addresses.add(host.multiaddr());
+            libp2p |= host.isLibp2p();
+        }
         ClientSettings settings = new ClientSettings(
-                        target.hosts.stream().map(ApiAddress::multiaddr).toList(),
+                        addresses,
                         target.https,
                         checkCertificate,
                         Optional.of(target.credentials.password()).filter(pair -> !pair.isEmpty()),
@@ -84,9 +91,7 @@ final class Connecting {
         if (!target.credentials.token().isEmpty()) {
             settings = settings.withToken(target.credentials.token());
         }
-        return target.hosts.stream().anyMatch(ApiAddress::isLibp2p)
-                ? settings.withTransport(libp2p(global.value("secret")))
-                : settings;
+        return libp2p ? settings.withTransport(libp2p(global.value("secret"))) : settings;
     }
 
     /** Settings for the client of a command that does not use it. */

@@ -57,7 +57,7 @@ final class ContextCommands {
                 new Command<>(
                         "login",
                         List.of(Argument.perhaps("URL", Source.NONE)),
-                        "Sign in to a cluster, and use it for later commands",
+                        "Signs in to a cluster, and uses it for later commands",
                         ABOUT_LOGIN,
                         List.of(
                                 Example.of("{} https://cluster.example:9094", "asks for a token and stores it"),
@@ -71,7 +71,7 @@ final class ContextCommands {
                 new Command<>(
                         "logout",
                         List.of(Argument.perhaps("context", Source.NONE)),
-                        "Delete a stored token",
+                        "Deletes a stored token",
                         "The context keeps its address until \"contexts rm\" removes it. The token is not revoked.",
                         List.of(Example.of("{}", "deletes the token of the current context")),
                         List.of(),
@@ -79,7 +79,7 @@ final class ContextCommands {
                 new Command<>(
                         "contexts ls",
                         List.of(),
-                        "List the stored contexts",
+                        "Lists the stored contexts",
                         "",
                         List.of(Example.of("{}", "lists the contexts, without their tokens")),
                         List.of(),
@@ -87,7 +87,7 @@ final class ContextCommands {
                 new Command<>(
                         "contexts use",
                         context,
-                        "Make a context the current one",
+                        "Makes a context the current one",
                         "For a single command, pass --context.",
                         List.of(Example.of("{} lab", "sends later commands to that cluster")),
                         List.of(),
@@ -95,7 +95,7 @@ final class ContextCommands {
                 new Command<>(
                         "contexts rm",
                         context,
-                        "Remove a context and its token",
+                        "Removes a context and its token",
                         "",
                         List.of(Example.of("{} lab", "removes that context")),
                         List.of(),

@@ -50,7 +50,12 @@ record Contexts(String current, List<Context> all) {
     }
 
     Optional<Context> find(String name) {
-        return all.stream().filter(context -> context.name.equals(name)).findFirst();
+        for (Context context : all) {
+            if (context.name.equals(name)) {
+                return Optional.of(context);
+            }
+        }
+        return Optional.empty();
     }
 
     Context require(String name) {

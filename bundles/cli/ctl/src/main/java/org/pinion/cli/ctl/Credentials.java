@@ -33,7 +33,7 @@ record Credentials(String token, String password, String source) {
     }
 
     static boolean isToken(String text) {
-        return text.chars().allMatch(c -> c > ' ' && c <= '~');
+        return text.isEmpty() || text.chars().allMatch(c -> c > ' ' && c <= '~');
     }
 
     /** An option wins over a variable, and a token over a password. */
