@@ -47,6 +47,16 @@ function isQuiet(job) {
 }
 
 /**
+ * @param {Job} job
+ * @returns {string[]} what its peers report, once if they all report the same
+ */
+function progressOf(job) {
+  const reporting = job.filter(({progress}) => progress);
+  return new Set(reporting.map(({progress}) => progress)).size === 1 ? [reporting[0].progress]
+    : reporting.slice(0, MAX_PEERS).map(({peername, progress}) => `${peername}: ${progress}`);
+}
+
+/**
  * @param {Job[]} jobs
  * @param {import('../panel.js').Action} action
  * @returns {HTMLElement}
@@ -64,7 +74,7 @@ function jobTable(jobs, action) {
       return last ? ago(last) : 'never';
     },
     Notes: (job) => [
-      ...job.filter((one) => one.progress).slice(0, MAX_PEERS).map((one) => h('p', {class: 'quiet'}, `${one.peername}: ${plainly(one.progress)}`)),
+      ...progressOf(job).map((text) => h('p', {class: 'quiet'}, plainly(text))),
       ...job.filter((one) => one.last_error).slice(0, MAX_PEERS)
           .map((one) => h('p', {class: 'error'}, `Failed on ${one.peername} ${ago(one.last_error_at ?? '')}: ${plainly(one.last_error)}`)),
     ],

@@ -143,7 +143,8 @@ export function policyTab({signal}) {
       const [all, settings] = await Promise.all([get('ui/api/settings', null, signal), get('config/policy', null, signal)]);
       obstacle.hidden = all.obstacle === '';
       show(obstacle, icon('warning'), all.obstacle);
-      show(sections, [...new Set(settings.map(sectionName))].map((section) => sectionForm(section, settings.filter((one) => sectionName(one) === section), all, false)));
+      const setFirst = [...settings.filter(({source}) => source === POLICY), ...settings];
+      show(sections, [...new Set(setFirst.map(sectionName))].map((section) => sectionForm(section, settings.filter((one) => sectionName(one) === section), all, false)));
     }
   }, problem);
   return [problem, obstacle, h('section', {class: 'card', 'aria-label': 'Cluster policy'},

@@ -34,7 +34,7 @@ function diskTable(rows) {
       Folder: ({folder}) => h('code', null, folder),
       State: ({state, failure}) => [badge(state, STATES), note(failure)],
       Blocks: (disk) => bytes(disk.used_bytes),
-      Free: (disk) => bytes(disk.free_bytes),
+      'Free on disk': (disk) => bytes(disk.free_bytes),
       Capacity: (disk) => bytes(disk.capacity_bytes),
     }, 'No disks.'),
     h('p', {class: 'quiet'}, h('code', null, 'ipfs-cluster-ctl disks'), ' adds, drains and removes disks. Each peer’s console shows its own.'),

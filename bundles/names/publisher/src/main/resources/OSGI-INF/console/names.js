@@ -67,7 +67,7 @@ function published(signal) {
       Content: content,
       Updated: ({updated}) => updated && ago(updated),
       Actions: ({name, path, cid}) => cid && actions(
-          gateway.url && h('a', {href: nameUrl(gateway.url, path), target: '_blank', rel: 'noopener noreferrer', 'aria-label': `Open ${name}`}, 'Open'),
+          gateway.url && h('a', {class: 'button small', href: nameUrl(gateway.url, path), target: '_blank', rel: 'noopener noreferrer', 'aria-label': `Open ${name}`}, 'Open'),
           mayChange(name) && action('Remove', {
             needs: 'own', method: 'DELETE', path: `names/${encodeURIComponent(name)}`, subject: name,
             warning: 'The name stops resolving, and its versions are unpinned. Its key stays.',

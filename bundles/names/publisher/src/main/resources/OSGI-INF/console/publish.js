@@ -164,7 +164,7 @@ export async function openPublish(folder) {
     problem.textContent = progress.note.textContent = '';
     publish(folder, name.value, progress, stopping.signal).then((report) => {
       box.close();
-      location.hash = `#/names/${encodeURIComponent(report.name)}`;
+      location.hash = '#/names';
       return showSite(report);
     }, (error) => {
       // The console has no equivalent of the command's flag.

@@ -288,7 +288,9 @@ class ConsoleOperationsTest {
         assertView("maintenance/repair", "offline");
         assertView("maintenance/storage", "unreachable");
         assertView("maintenance/storage", "adds, drains and removes disks");
-        assertView("maintenance/jobs", "no response from " + DOOMED);
+        browser.show("maintenance/jobs");
+        browser.awaitText("[aria-label=Jobs]", "no response from " + DOOMED);
+        ConsoleLayout.assertFits(browser, "jobs");
         browser.awaitText("main", "repair.control");
         assertView("maintenance/placement", "it is offline");
         assertView("maintenance/failed", "Storage is full");
