@@ -17,14 +17,12 @@
 import {every} from '../cluster.js';
 import {button, h, say, show} from '../dom.js';
 import {eachItem, list} from '../lists.js';
-import {badge, note, table} from '../panel.js';
+import {badge, details, note, table} from '../panel.js';
 import {redraw} from '../redraw.js';
-import {moment, plural, sentence, short} from '../text.js';
+import {moment, plural, sentence} from '../text.js';
 
 const REFRESH_SECONDS = 30;
 const MAX_ROWS = 200;
-/* An IPv6 address fits. */
-const MAX_WORD_CHARS = 41;
 const LINES_PER_BLOB = 20_000;
 const RESULTS = {ok: 'good', refused: 'warn', failed: 'bad', dropped: 'bad'};
 const TEXT_FILTERS = {user: 'User', action: 'Action', target: 'Target'};
@@ -36,13 +34,12 @@ const CHOICES = {
 /** @typedef {Record<string, string>} Entry a line of GET /audit */
 
 /**
- * Lets a text wrap only between its words. A long one, such as a CID, is shortened, and its tooltip has all of it.
+ * Lets a text wrap only between its words. A long one, such as a CID, ends in an ellipsis, and is still copied in full.
  * @param {string | undefined} text
  * @returns {(HTMLElement | string)[] | undefined}
  */
 function wholeWords(text) {
-  return text?.split(/(\s+)/).filter(Boolean).map((word) => word.trim()
-    ? h('span', {class: 'whole', title: word}, word.length > MAX_WORD_CHARS ? short(word, 14, 10) : word) : word);
+  return text?.split(/(\s+)/).filter(Boolean).map((word) => word.trim() ? h('span', {class: 'whole', title: word}, word) : word);
 }
 
 /**
@@ -112,7 +109,7 @@ export function audit({root, signal, query}) {
     const entries = rows.filter((row) => row.result !== 'missing');
     const names = (recording) => peers.filter((peer) => peer.recording === recording).map((peer) => peer.peername).join(', ');
     redraw(body,
-        rows.filter((row) => row.result === 'missing').map((row) => h('p', {class: 'wrong break'}, `The entries of ${row.peername} are missing (${row.message}).`)),
+        rows.filter((row) => row.result === 'missing').map((row) => h('div', null, h('p', {class: 'wrong'}, `The entries of ${row.peername} are missing.`), details(row.message))),
         entryTable(entries),
         entries.length === MAX_ROWS && note(`these are the latest ${MAX_ROWS} matches; narrow the search or export it`),
         names('nothing') && note(`the log is switched off on ${names('nothing')}`),

@@ -106,9 +106,9 @@ class ConsoleUsersTest {
     }
 
     private static void openSignedOut(String view) {
-        browser.driver().get(origin() + "/ui/icon.svg");
+        browser.driver().get("about:blank");
         // Closing the browser does the same.
-        browser.driver().manage().deleteAllCookies();
+        browser.driver().executeCdpCommand("Network.clearBrowserCookies", Map.of());
         browser.open(origin(), view);
         browser.awaitText("dialog h1", "Sign in");
     }
@@ -137,7 +137,7 @@ class ConsoleUsersTest {
         assertThat(browser.find(".signin").getText()).contains("Token").doesNotContainIgnoringCase("password");
         String first = browser.driver().getWindowHandle();
         browser.driver().switchTo().newWindow(WindowType.TAB);
-        browser.open(origin(), "audit");
+        browser.driver().get(origin() + "/ui/#/audit");
         browser.find("[name=token]").sendKeys(admin.token(), Keys.ENTER);
         browser.awaitText("main h1", "Audit");
         browser.driver().close();
@@ -190,7 +190,7 @@ class ConsoleUsersTest {
         browser.find("[aria-label=Usage] table");
 
         browser.show("hello");
-        peer.service("shell", "-c", "bundle:stop -f org.pinion.webhooks").expectSuccess();
+        peer.service("shell", "-c", "bundle:stop org.pinion.webhooks").expectSuccess();
         Files.delete(malformed);
         Files.delete(hello);
         browser.awaitText("main", "This peer has no view");

@@ -60,6 +60,13 @@ final class Pages {
     List<Route> routes() {
         return List.of(
                 new Route("Views", "GET", "/ui/api/views", this::views),
+                // The server redirects this path to /ui, but without a route it would ask for credentials first.
+                new Route(
+                        "ConsoleFolder",
+                        "GET",
+                        "/ui/",
+                        Access.ANYONE,
+                        exchange -> answer(exchange, ConsoleFiles.OWN, START)),
                 new Route(
                         "Console", "GET", "/ui", Access.ANYONE, exchange -> answer(exchange, ConsoleFiles.OWN, START)),
                 new Route(

@@ -25,6 +25,7 @@ const SAME_ORIGIN = {'X-Pinion-Same-Origin': '1'};
 
 let signIn = null;
 let asking = null;
+let wasSignedIn = false;
 let refreshing = null;
 let compare = () => {};
 
@@ -251,6 +252,12 @@ export async function send(path, options) {
   const {query, headers: more, ...rest} = options ?? {};
   for (;;) {
     await (storedSession() ? signInIfRequired() : asking);
+    if (wasSignedIn && !storedSession()) {
+      // The user has signed out, perhaps in another tab, and the request would be refused.
+      location.reload();
+      return new Promise(() => {});
+    }
+    wasSignedIn = storedSession() !== null;
     const used = authorization();
     const response = await fetch(address(path, query), {credentials: 'omit', cache: 'no-store', headers: headers(more), ...rest}).catch(unreachable);
     if (response.ok) {
