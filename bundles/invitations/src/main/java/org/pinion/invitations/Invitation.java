@@ -40,7 +40,7 @@ import org.pinion.libp2p.api.NetworkSecret;
  * @param expires for messages only; the inviting peer enforces its own copy
  * @param inviter the inviting peer
  * @param addresses its addresses, without its ID
- * @spec docs/develop/invitations.md "The invitation"
+ * @spec bundles/invitations/README.md "The invitation"
  */
 record Invitation(NetworkSecret key, Instant expires, PeerId inviter, List<Multiaddr> addresses) {
     private static final String VERSION = "1";

@@ -24,7 +24,7 @@ import java.nio.charset.StandardCharsets;
  * </pre>
  *
  * @param text the member template if the guest is admitted, otherwise the reason
- * @spec docs/develop/invitations.md "The join protocol"
+ * @spec bundles/invitations/README.md "The join protocol"
  */
 record JoinResponse(Status status, String text) {
     static final String PROTOCOL = "/pinion/join/1.0.0";

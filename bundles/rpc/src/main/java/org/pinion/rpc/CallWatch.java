@@ -20,7 +20,7 @@ import org.pinion.libp2p.api.Stream;
  * Interrupts the worker of a call when its caller resets the stream or is gone. Made and closed by the worker, after the
  * whole request was read. That the caller ends its data means nothing: it may still wait for the answer.
  *
- * @spec docs/develop/protocols.md "RPC framing"
+ * @spec bundles/rpc/README.md "RPC framing"
  */
 final class CallWatch {
     private @Nullable Thread worker = Thread.currentThread();

@@ -26,7 +26,7 @@ import org.pinion.spi.rpc.RpcMethod;
  * response: { [Service { Name, Method }], [Error], [ErrType] } result
  * </pre>
  *
- * @spec docs/develop/protocols.md "RPC framing"
+ * @spec bundles/rpc/README.md "RPC framing"
  */
 final class Frames {
     /** Longest name of a service or method; longer ones are a fault of the caller, not an unknown name. */

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * Reads the reference's msgpack dialect: strings and bytes may come in any raw, string or binary form, absent, nil and
  * empty mean the same. Lengths are checked before anything is allocated. One thread.
  *
- * @spec docs/develop/protocols.md "msgpack dialect"
+ * @spec bundles/rpc/README.md "msgpack dialect"
  */
 final class MsgIn implements Closeable {
     /** Longest single string or byte string: a block and something around it. */

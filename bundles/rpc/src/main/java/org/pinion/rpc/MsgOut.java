@@ -33,7 +33,7 @@ import org.pinion.ipld.multiformats.PeerId;
  * Writes the reference's msgpack dialect, byte for byte: strings and bytes in the raw family, signed integers in signed
  * forms, times as bare timestamp bodies. One thread.
  *
- * @spec docs/develop/protocols.md "msgpack dialect"
+ * @spec bundles/rpc/README.md "msgpack dialect"
  */
 final class MsgOut {
     private static final PackerConfig OLD_SPEC = new PackerConfig().withStr8FormatSupport(false);

@@ -24,7 +24,7 @@ import org.pinion.spi.PeerInfo;
 /**
  * A peer's identity as a msgpack map.
  *
- * @spec docs/develop/protocols.md "Types on the wire", ID and IPFSID
+ * @spec bundles/rpc/README.md "Types on the wire", ID and IPFSID
  */
 final class PeerInfoCodec implements Codec<PeerInfo> {
     private static final List<String> NAMES = List.of("i", "a", "cp", "cpa", "v", "c", "rv", "e", "ip", "pn");

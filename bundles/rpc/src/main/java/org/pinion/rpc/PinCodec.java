@@ -27,7 +27,7 @@ import org.pinion.spi.PinType;
 /**
  * Pins as msgpack maps, options first.
  *
- * @spec docs/develop/protocols.md "Types on the wire", Pin
+ * @spec bundles/rpc/README.md "Types on the wire", Pin
  */
 final class PinCodec implements Codec<Pin> {
     private static final List<String> NAMES =

@@ -29,7 +29,7 @@ import org.pinion.spi.TrackerStatus;
 /**
  * Status of a pin on one peer as a msgpack map, the short form flattened into it.
  *
- * @spec docs/develop/protocols.md "Types on the wire", PinInfo
+ * @spec bundles/rpc/README.md "Types on the wire", PinInfo
  */
 final class PinInfoCodec implements Codec<PinInfo> {
     private static final List<String> NAMES =

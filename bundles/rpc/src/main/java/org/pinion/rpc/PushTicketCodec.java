@@ -23,7 +23,7 @@ import org.pinion.spi.replication.PushTicket;
 /**
  * A ticket for a block push.
  *
- * @spec docs/develop/protocols.md "Block push"
+ * @spec bundles/ipfsconnector/embedded/README.md "Block push"
  */
 final class PushTicketCodec implements Codec<PushTicket> {
 

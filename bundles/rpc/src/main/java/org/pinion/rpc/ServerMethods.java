@@ -61,7 +61,7 @@ import org.pinion.spi.rpc.Version;
  * What each method does on this peer. Names that are closed to the network are known too, so that callers get the
  * reference's answers.
  *
- * @spec docs/develop/protocols.md "Services"
+ * @spec bundles/rpc/README.md "Services"
  */
 final class ServerMethods {
     private static final Map<String, List<String>> CLOSED = Map.of(

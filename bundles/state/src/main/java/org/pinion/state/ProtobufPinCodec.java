@@ -48,7 +48,7 @@ import org.pinion.spi.state.PinCodec;
  * Zero values are left out; times are seconds since 1970. The mode is that of the depth, and the allocations a user
  * asked for are not kept. Any thread.
  *
- * @spec docs/develop/protocols.md "Pin protobuf"
+ * @spec bundles/state/README.md "Pin protobuf"
  */
 @Component(name = "org.pinion.state.codec", service = PinCodec.class)
 public final class ProtobufPinCodec implements PinCodec {

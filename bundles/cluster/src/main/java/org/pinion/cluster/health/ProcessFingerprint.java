@@ -33,7 +33,7 @@ import org.pinion.libp2p.api.Stream;
  *
  * @param instance the random id that the process returns on {@link #PROTOCOL}; empty if it does not serve that
  * @param addresses the listen addresses that it returns on identify, in their binary form
- * @spec docs/develop/protocols.md "Process instances"
+ * @spec bundles/monitor/pubsubmon/README.md "Process instances"
  */
 record ProcessFingerprint(String instance, Set<ByteBuffer> addresses) {
     static final String PROTOCOL = "/pinion/instance/1.0.0";

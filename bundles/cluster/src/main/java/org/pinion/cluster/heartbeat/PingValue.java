@@ -40,7 +40,7 @@ import org.pinion.spi.health.Problem;
  * @param problems the texts of its problems by code; the reference ignores them
  * @param since when the problems began, by code, as far as the peer reports it
  * @param profile its cluster and role; the reference ignores it
- * @spec docs/develop/protocols.md "Metrics over pubsub"
+ * @spec bundles/monitor/pubsubmon/README.md "Metrics over pubsub"
  */
 public record PingValue(
         String peername,

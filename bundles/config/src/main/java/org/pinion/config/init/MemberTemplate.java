@@ -41,7 +41,7 @@ import org.pinion.spi.access.ApiAuthentication;
  * @param authentication whether the inviting peer requires authentication
  * @param peers the members' addresses
  * @param sections JSON values by section and key; every informer that runs is present
- * @spec docs/develop/invitations.md "The join protocol"
+ * @spec bundles/invitations/README.md "The join protocol"
  */
 public record MemberTemplate(
         String consensus,

@@ -30,7 +30,7 @@ import org.pinion.config.schema.SettingKey.Missing;
 import org.pinion.config.schema.SettingKey.Rule;
 import org.pinion.config.schema.SettingKey.Written;
 
-/** Turns the declaration of a section into a {@link Section}. docs/develop/settings-schema.md specifies the format. */
+/** Turns the declaration of a section into a {@link Section}. bundles/config/README.md specifies the format. */
 final class SectionParser {
     private static final Pattern NAME = Pattern.compile("[\\w-]+");
     private static final Pattern PATH = Pattern.compile("[\\w-]++(?:\\.[\\w-]++){0,7}");

@@ -137,7 +137,7 @@ class JarSchemasTest {
 
     @Test
     void theExamplesOfTheManualAreValidAndGiveTheErrorThatItQuotes() throws Exception {
-        String page = Files.readString(Path.of(System.getProperty("pinion.root"), "docs/develop/settings-schema.md"));
+        String page = Files.readString(Path.of(System.getProperty("pinion.root"), "bundles/config/README.md"));
         List<String> examples = Pattern.compile("```json(.*?)```", Pattern.DOTALL)
                 .matcher(page)
                 .results()

@@ -23,7 +23,7 @@ import org.pinion.spi.ClusterException;
  * Transfers the blocks of an add over the connections between IPFS nodes, which are faster than the cluster's. Those
  * nodes are public, so each transfer needs a ticket from its receiver. Thread-safe.
  *
- * @spec docs/develop/protocols.md "Block push"
+ * @spec bundles/ipfsconnector/embedded/README.md "Block push"
  */
 @ProviderType
 public interface BlockPush {

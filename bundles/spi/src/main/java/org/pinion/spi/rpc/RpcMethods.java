@@ -27,7 +27,7 @@ import org.pinion.spi.rpc.RpcMethod.Access;
 /**
  * The methods that peers call on each other, with the reference's access rules.
  *
- * @spec docs/develop/protocols.md "Services"
+ * @spec bundles/rpc/README.md "Services"
  */
 public final class RpcMethods {
     /** A peer's identity. */

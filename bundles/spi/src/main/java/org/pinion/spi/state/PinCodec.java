@@ -19,7 +19,7 @@ import org.pinion.spi.Pin;
 /**
  * The protobuf form of a pin, as it stands in CRDT deltas, in the state and in snapshots.
  *
- * @spec docs/develop/protocols.md "Pin protobuf"
+ * @spec bundles/state/README.md "Pin protobuf"
  */
 @ConsumerType
 public interface PinCodec {

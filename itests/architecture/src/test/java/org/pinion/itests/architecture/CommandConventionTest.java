@@ -32,7 +32,7 @@ import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 
-/** Every shipped command, built in or declared with an endpoint, follows the convention in {@code docs/develop/endpoints.md}. */
+/** Every shipped command, built in or declared with an endpoint, follows the convention in {@code bundles/api/restapi/README.md}. */
 class CommandConventionTest {
     private static final Set<String> SINGLE_WORDS = words(
             "add cat commands completion explain follower-template get id login logout ls overview publish recover status sync version whoami");

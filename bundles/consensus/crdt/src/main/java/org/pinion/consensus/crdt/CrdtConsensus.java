@@ -100,7 +100,7 @@ import org.slf4j.LoggerFactory;
  * cluster, and nodes are fetched by block exchange on the cluster host. An operation completes only when it is durable
  * and visible in this peer's pin set.
  *
- * @spec docs/develop/protocols.md "CRDT consensus"
+ * @spec bundles/consensus/crdt/README.md "CRDT consensus"
  */
 @Component(
         name = "org.pinion.consensus.crdt",

@@ -46,7 +46,7 @@ class PatchedRatisTest {
             assertThat(HexFormat.of()
                             .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes.readAllBytes())))
                     .as(
-                            "Ratis has changed %s: review the patch as docs/develop/patched-libraries.md says, then update the hash",
+                            "Ratis has changed %s: review the patch as DEPENDENCIES.md says, then update the hash",
                             name)
                     .startsWith(sha256Prefix);
         }

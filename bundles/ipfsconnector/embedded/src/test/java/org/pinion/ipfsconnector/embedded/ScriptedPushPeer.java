@@ -41,7 +41,7 @@ import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamInput;
 import org.pinion.spi.replication.PushTicket;
 
-/** A host that speaks the block push protocol byte by byte, as docs/develop/protocols.md specifies it, to misbehave in it. */
+/** A host that speaks the block push protocol byte by byte, as bundles/ipfsconnector/embedded/README.md specifies it, to misbehave in it. */
 final class ScriptedPushPeer implements AutoCloseable {
 
     static final int TICKET = 1;

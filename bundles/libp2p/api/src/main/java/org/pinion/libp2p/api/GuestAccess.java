@@ -24,7 +24,7 @@ import org.pinion.ipld.multiformats.PeerId;
  * any peer, but its connection is not among {@link Dialer#connections}, is not reported to listeners, is not identified, and
  * is closed after 30 s. Only TCP and WebSocket addresses accept guests. Any thread; completions run on an event loop.
  *
- * @spec docs/develop/invitations.md "Guest connections"
+ * @spec bundles/invitations/README.md "Guest connections"
  */
 @ProviderType
 public interface GuestAccess {

@@ -36,7 +36,7 @@ import org.pinion.spi.Metric;
  * { n: name, p: peer, v: value, e: expiry in ns, d: valid, w: weight, o: partitionable, t: received at in ns }
  * </pre>
  *
- * @spec docs/develop/protocols.md "Metrics over pubsub"
+ * @spec bundles/monitor/pubsubmon/README.md "Metrics over pubsub"
  */
 final class MetricCodec {
     /** Longest name that is taken, in bytes. */

@@ -29,7 +29,7 @@ import org.pinion.ipld.multiformats.Multihash;
  * @param bytes the encoded node; must not be modified
  * @param parents the nodes that it links to
  * @param delta its changes to the set
- * @spec docs/develop/protocols.md "Node, delta, broadcast"
+ * @spec bundles/consensus/crdt/README.md "Node, delta, broadcast"
  */
 @SuppressWarnings("ArrayRecordComponent") // nodes are compared by hash only
 public record DagNode(Multihash hash, byte[] bytes, List<Cid> parents, Delta delta) {

@@ -30,7 +30,7 @@ import org.pinion.consensus.crdt.dag.Delta.Element;
  * element = 1 key string, 2 id string, 3 value bytes
  * </pre>
  *
- * @spec docs/develop/protocols.md "Node, delta, broadcast"
+ * @spec bundles/consensus/crdt/README.md "Node, delta, broadcast"
  */
 public final class DeltaCodec {
     /**

@@ -34,7 +34,7 @@ import org.pinion.ipld.multiformats.Multihash;
  *
  * Very old peers send only the bytes of a single CID.
  *
- * @spec docs/develop/protocols.md "Node, delta, broadcast"
+ * @spec bundles/consensus/crdt/README.md "Node, delta, broadcast"
  */
 public final class HeadsMessage {
     /**

@@ -32,7 +32,7 @@ import org.pinion.ipld.multiformats.Varint;
  * @param kind why the pin was written
  * @param revision the priority of the put that stated the operator's terms; 0 if there is none or it is this put
  * @param seen the fingerprints of the elements that the put has taken into account
- * @spec docs/develop/protocols.md "Lineage"
+ * @spec bundles/consensus/crdt/README.md "Lineage"
  */
 public record Lineage(Kind kind, long revision, List<Long> seen) {
     public static final Lineage PLAIN = new Lineage(Kind.PLAIN, 0, List.of());

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * repeat their removals. A merge marks the keys that it leaves with nothing but amendments. They are decided once the
  * DAG is complete, because a missing node may hold a pin. Confined to the replica's thread.
  *
- * @spec docs/develop/storage.md "Unpins and amendments"
+ * @spec bundles/consensus/crdt/README.md "Unpins and amendments"
  */
 public final class RemoteRemovals {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");

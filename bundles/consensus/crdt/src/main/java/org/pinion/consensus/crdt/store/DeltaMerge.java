@@ -38,7 +38,7 @@ import org.pinion.ipld.multiformats.Multihash;
  * Tombstones are applied before elements. The higher priority wins, then the greater value; a put survives a concurrent
  * remove.
  *
- * @spec docs/develop/protocols.md "Merging"
+ * @spec bundles/consensus/crdt/README.md "Merging"
  */
 public final class DeltaMerge {
     private final Delta delta;

@@ -35,7 +35,7 @@ import org.pinion.spi.flow.Cursor;
  * those rows into buckets with 8 bytes per element, because an amendment can arrive arbitrarily late. Confined to the
  * replica's thread.
  *
- * @spec docs/develop/storage.md "Unpins and amendments"
+ * @spec bundles/consensus/crdt/README.md "Unpins and amendments"
  */
 public final class RemovedElements {
     /** With 65,536 buckets, a peer remembers about 67 million elements. */

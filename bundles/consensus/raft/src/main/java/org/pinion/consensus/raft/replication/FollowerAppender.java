@@ -27,7 +27,7 @@ import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * Ratis's log appender for one follower, with early heartbeats that carry a new commit index and with the three fixes that
- * docs/develop/patched-libraries.md lists. Ratis builds every request, and none is changed or held back here.
+ * DEPENDENCIES.md lists. Ratis builds every request, and none is changed or held back here.
  */
 final class FollowerAppender extends OpenLogAppender {
     /** How long a follower may have entries without hearing of their commit. The next entries usually carry it sooner. */

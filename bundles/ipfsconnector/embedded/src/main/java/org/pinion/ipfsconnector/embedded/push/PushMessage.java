@@ -24,7 +24,7 @@ import org.pinion.spi.ErrorCode;
 /**
  * A message of the block push protocol: one byte for the type, then the body.
  *
- * @spec docs/develop/protocols.md "Block push"
+ * @spec bundles/ipfsconnector/embedded/README.md "Block push"
  */
 record PushMessage(PushMessage.Type type, ByteBuffer body) {
 

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * Serves and starts block pushes on the node's host. A stream gets no thread and almost no memory before it has
  * presented a valid ticket or forward key. Thread-safe.
  *
- * @spec docs/develop/protocols.md "Block push"
+ * @spec bundles/ipfsconnector/embedded/README.md "Block push"
  */
 public final class PushService implements BlockPush, AutoCloseable {
 
