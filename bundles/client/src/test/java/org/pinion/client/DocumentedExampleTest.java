@@ -34,7 +34,7 @@ import org.pinion.json.document.Document;
 import org.pinion.spi.Pin;
 
 class DocumentedExampleTest {
-    private static final Path PAGE = Path.of("../../docs/develop/java-client.md");
+    private static final Path PAGE = Path.of("../../docs/extend/java-client.md");
     private static final String BEGIN = "```java\n";
     private static final String STATUS =
             "{\"cid\":\"bafkqaaa\",\"name\":\"notes\",\"created\":\"0001-01-01T00:00:00Z\",\"peer_map\":{}}\n";

@@ -170,7 +170,7 @@ class RoleMatrixTest {
 
     /** The test kit compiles without OSGi's annotations, so the XML stands for the sample's first line. */
     private static void deployTheManualsAuthenticator(Path jar) throws IOException {
-        String manual = Files.readString(Path.of("../../docs/develop/components.md"));
+        String manual = Files.readString(Path.of("../../docs/extend/bundles.md"));
         int begin = manual.indexOf("public final class MonitorKey");
         String source = """
                 package monitor;

@@ -35,7 +35,7 @@ import org.pinion.itests.testkit.ComponentBundle;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
-/** The codec of {@code docs/develop/components.md}, as a bundle that joins and leaves a running peer. */
+/** The codec of {@code docs/extend/bundles.md}, as a bundle that joins and leaves a running peer. */
 class DropInCodecTest {
     private static final String COMPONENT = """
             <?xml version="1.0" encoding="UTF-8"?>
@@ -106,7 +106,7 @@ class DropInCodecTest {
 
     /** The class of the manual, with the component's description in place of its annotation. */
     private Path bundle(Path jar) throws IOException {
-        String page = Files.readString(Path.of("../../docs/develop/components.md"));
+        String page = Files.readString(Path.of("../../docs/extend/bundles.md"));
         int begin = page.indexOf("public final class PointerCodec");
         String source = "package pointer; import org.pinion.ipld.dag.*; import org.pinion.ipld.multiformats.*;\n"
                 + page.substring(begin, page.indexOf("```", begin));

@@ -139,7 +139,7 @@ class DropInEndpointTest {
         String source = Files.readString(SOURCE);
         String view = Files.readString(Path.of("samples/notices/src/main/resources/OSGI-INF/console/notices.js"));
 
-        assertThat(Files.readString(Path.of("../../docs/develop/endpoints.md")))
+        assertThat(Files.readString(Path.of("../../docs/extend/bundles.md")))
                 .contains(source.substring(source.indexOf("@Component")), view.substring(view.indexOf("import ")));
     }
 

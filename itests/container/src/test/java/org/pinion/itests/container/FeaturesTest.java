@@ -104,13 +104,12 @@ class FeaturesTest {
         }
     }
 
-    private static void aFeatureThatOthersNeedIsRefusedAsThePageShows(TestPeer peer) throws IOException {
+    private static void aFeatureThatOthersNeedIsRefusedAsThePageShows(TestPeer peer) {
         Program.Result refused = PeerShell.run(peer, "feature:uninstall -v pinion-api-server/" + Maven.version());
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err()).contains("cannot uninstall pinion-api-server", FEATURE, "pinion-api-restapi");
 
-        PageExample.of("deploy/karaf.md").stream()
-                .filter(example -> example.prompt().equals(PageExample.PINION))
+        PageExample.of("extend/shell.md", "Choose what a peer runs")
                 .forEach(example -> example.runIn(peer));
 
         assertThat(shell(peer, "feature:list -i")).contains("pinion-api-kuborpc", "pinion-api-gateway");

@@ -115,7 +115,8 @@ class LivePagesTest {
     }
 
     @Test
-    void theExamplesOfHotSwapDoWhatThePageSays() throws IOException {
-        PageExample.of("operate/hot-swap.md").forEach(example -> example.runIn(peer));
+    void theExamplesOfHotSwapDoWhatThePageSays() {
+PageExample.of("extend/shell.md", "Replace a component while the peer runs").forEach(example -> example.runIn(peer));
+PageExample.of("extend/shell.md", "Restart or update a bundle").forEach(example -> example.runIn(peer));
     }
 }

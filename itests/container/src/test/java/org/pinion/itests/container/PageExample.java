@@ -13,6 +13,7 @@
  */
 package org.pinion.itests.container;
 
+import org.pinion.itests.testkit.ManualSection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -44,7 +45,16 @@ record PageExample(String prompt, String command, List<String> output) {
 
     /** All examples of a page below {@code docs/}. Fails for a code block that is no command, so that none is skipped. */
     static List<PageExample> of(String page) throws IOException {
-        String text = Files.readString(Path.of("../../docs", page)).replaceAll("\\\\\n +", "");
+        return parse(Files.readString(Path.of("../../docs", page)));
+    }
+
+    /** The examples between a heading and the next one of any level. */
+    static List<PageExample> of(String page, String heading) {
+        return parse(ManualSection.of(page, heading).text());
+    }
+
+    private static List<PageExample> parse(String markdown) {
+        String text = markdown.replaceAll("\\\\\n +", "");
         assertThat(text).doesNotContain("```");
         List<PageExample> examples = new ArrayList<>();
         boolean inBlock = false;

@@ -108,7 +108,7 @@ class PublishTest {
         Path sources = Files.createDirectory(folder.resolve("sources"));
         Path program = Files.createDirectories(sources.resolve("program/src/main/java"));
         Matcher example = Pattern.compile("(?s)```java\n(.*?)```")
-                .matcher(Files.readString(Path.of("..", "..", "docs", "develop/java-client.md")));
+                .matcher(Files.readString(Path.of("..", "..", "docs", "extend/java-client.md")));
         assertThat(example.find()).isTrue();
         Files.writeString(program.resolve("Example.java"), example.group(1));
         Files.writeString(sources.resolve("program/pom.xml"), """

@@ -37,7 +37,7 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Follows the recipe of {@code docs/deploy/karaf.md}, word for word, with Karaf as Apache publishes it. */
+/** Follows the recipe of {@code docs/extend/shell.md}, word for word, with Karaf as Apache publishes it. */
 class StockKarafTest {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final String PROMPT = PageExample.KARAF;
@@ -61,7 +61,7 @@ class StockKarafTest {
         Map<String, String> environment = environment();
         unpackKaraf();
 
-        for (PageExample example : PageExample.of("deploy/karaf.md")) {
+        for (PageExample example : PageExample.of("extend/shell.md", "Run a peer in your own Karaf")) {
             if (example.command().endsWith("/bin/karaf\"")) {
                 start(example.command(), environment);
             } else if (example.prompt().equals(PageExample.BASH)) {

@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code docs/develop/components.md}, for somebody who does what it says. */
+/** {@code docs/extend/bundles.md}, for somebody who does what it says. */
 final class WriteYourOwnPage {
-    private static final Path PAGE = Path.of("../../docs/develop/components.md");
+    private static final Path PAGE = Path.of("../../docs/extend/bundles.md");
     private static final Pattern ROW = Pattern.compile("\\| `([a-z]+)` \\| `(Cores[A-Za-z]+)` \\|.*\\| `(\".*)` \\|");
     private static final String TYPE = "informer";
 
