@@ -109,8 +109,7 @@ class FeaturesTest {
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err()).contains("cannot uninstall pinion-api-server", FEATURE, "pinion-api-restapi");
 
-        PageExample.of("extend/shell.md", "Choose what a peer runs")
-                .forEach(example -> example.runIn(peer));
+        PageExample.of("extend/shell.md", "Choose what a peer runs").forEach(example -> example.runIn(peer));
 
         assertThat(shell(peer, "feature:list -i")).contains("pinion-api-kuborpc", "pinion-api-gateway");
     }

@@ -116,7 +116,8 @@ class LivePagesTest {
 
     @Test
     void theExamplesOfHotSwapDoWhatThePageSays() {
-PageExample.of("extend/shell.md", "Replace a component while the peer runs").forEach(example -> example.runIn(peer));
-PageExample.of("extend/shell.md", "Restart or update a bundle").forEach(example -> example.runIn(peer));
+        PageExample.of("extend/shell.md", "Replace a component while the peer runs")
+                .forEach(example -> example.runIn(peer));
+        PageExample.of("extend/shell.md", "Restart or update a bundle").forEach(example -> example.runIn(peer));
     }
 }

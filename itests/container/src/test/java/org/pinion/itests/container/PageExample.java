@@ -13,7 +13,6 @@
  */
 package org.pinion.itests.container;
 
-import org.pinion.itests.testkit.ManualSection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -27,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 

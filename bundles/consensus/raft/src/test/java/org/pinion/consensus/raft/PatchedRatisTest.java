@@ -45,9 +45,7 @@ class PatchedRatisTest {
         try (InputStream bytes = published.get(0).openStream()) {
             assertThat(HexFormat.of()
                             .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes.readAllBytes())))
-                    .as(
-                            "Ratis has changed %s: review the patch as DEPENDENCIES.md says, then update the hash",
-                            name)
+                    .as("Ratis has changed %s: review the patch as DEPENDENCIES.md says, then update the hash", name)
                     .startsWith(sha256Prefix);
         }
     }
