@@ -80,6 +80,12 @@
       <artifactId>org.pinion.cli.ctl</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Reads the commands of ipfs-cluster-service and ipfs-cluster-follow for the manual. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Writes the reports that the test summary is tested with. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

@@ -62,12 +62,13 @@ public final class JobsModule {
     private static Stream<Figure> figures(ManagedJob job) {
         JobState state = job.state();
         return Stream.of(
-                        Figure.counter("pinion_job_runs", "Steps that a background job has run", (double) state.runs()),
-                        Figure.counter("pinion_job_failures", "Steps of a background job that failed", (double)
+                        Figure.counter("pinion_job_runs", "Steps that a background job has run, by name", (double)
+                                state.runs()),
+                        Figure.counter("pinion_job_failures", "Steps of a background job that failed, by name", (double)
                                 state.failures()),
                         Figure.counter(
                                 "pinion_job_seconds",
-                                "Time that the steps of a background job took",
+                                "Time that the steps of a background job took, by name",
                                 state.busySeconds()))
                 // Prometheus itself uses the label "job".
                 .map(figure -> figure.with("name", state.name()));

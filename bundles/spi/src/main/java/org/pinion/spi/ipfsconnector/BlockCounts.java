@@ -67,6 +67,7 @@ public final class BlockCounts implements FigureSource {
                 Figure.counter("ipfscluster_blocks_put", "Requests to store blocks", requests.sum()),
                 Figure.counter("ipfscluster_blocks_put_errors", "Requests to store blocks that failed", failures.sum()),
                 Figure.counter("ipfscluster_blocks_added", "Blocks given to the IPFS node", blocks.sum()),
-                Figure.counter("ipfscluster_blocks_added_size", "Bytes of these blocks", bytes.sum()));
+                Figure.counter(
+                        "ipfscluster_blocks_added_size", "Bytes of the blocks given to the IPFS node", bytes.sum()));
     }
 }

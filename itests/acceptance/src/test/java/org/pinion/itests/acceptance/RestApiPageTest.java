@@ -44,14 +44,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** The page about the REST API has an example for every endpoint, and the examples run. */
+/** The page about the REST API lists every endpoint, has an example for each of the API's own, and the examples run. */
 class RestApiPageTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path PAGE = ROOT.resolve("docs/reference/rest-api.md");
-    private static final Path MAINTENANCE_PAGE = ROOT.resolve("docs/reference/maintenance.md");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```http\n(.*?)→ ([0-9]{3})\n(.*?)```");
     private static final String USER = "Basic bWU6c2VjcmV0";
     private static final HttpClient CLIENT =
@@ -62,12 +62,10 @@ class RestApiPageTest {
 
     private static TestPeer peer;
     private static String page;
-    private static String readingPage;
 
     @BeforeAll
     static void startOnePeer() throws IOException {
         page = Files.readString(PAGE);
-        readingPage = Files.readString(ROOT.resolve("docs/use/reading.md"));
         peer = new TestPeer("peer", folder.resolve("peer"))
                 .init(
                         TestCluster.SECRET,
@@ -95,7 +93,7 @@ class RestApiPageTest {
         return new ObjectMapper().readTree(answer.body());
     }
 
-    /** The summaries of the served routes, by method and path, in the order of the paths. */
+    /** The tags of the served routes, by method and path, in the order of the paths. */
     private static Map<String, String> served() throws Exception {
         Map<String, String> served = new TreeMap<>(Comparator.comparing((String route) -> route.split(" ", 2)[1])
                 .thenComparing(Comparator.naturalOrder()));
@@ -104,25 +102,17 @@ class RestApiPageTest {
             for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
                 served.put(
                         method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
-                        method.getValue().path("summary").asText());
+                        method.getValue().at("/tags/0").asText());
             }
         }
         return served;
     }
 
-    private static boolean isBuiltIn(String route) {
-        return page.contains("\n| `" + route + "` |");
-    }
-
-    private static boolean isOnTheReadingPage(String route) {
-        return readingPage.contains("\n| `" + route + "` |");
-    }
-
     /** The page is generated from the static declarations, so this finds an endpoint that lacks one, or that nothing binds. */
     @Test
-    void theMaintenancePageListsAllOtherEndpoints() throws Exception {
+    void thePageListsAllEndpoints() throws Exception {
         List<String> listed = Pattern.compile("(?m)^\\| `([A-Z]+ /[^`]*)` \\|")
-                .matcher(Files.readString(MAINTENANCE_PAGE))
+                .matcher(ManualSection.of("reference/rest-api.md", "Routes").text())
                 .results()
                 .map(row -> row.group(1))
                 .toList();
@@ -132,12 +122,12 @@ class RestApiPageTest {
                 () -> {
                     Set<String> missing = new TreeSet<>(listed);
                     missing.removeAll(served().keySet());
+                    // These exist only with an issuer.
+                    missing.removeIf(route -> route.contains(" /oidc"));
                     return String.join(", ", missing);
                 },
                 peer::log);
-        assertThat(served().keySet())
-                .filteredOn(route -> !isBuiltIn(route) && !isOnTheReadingPage(route))
-                .isSubsetOf(listed);
+        assertThat(served().keySet()).isSubsetOf(listed);
     }
 
     /** Such a parameter would take only a CID or only an ID. The routes of IPFS Cluster do, because they keep its errors. */
@@ -179,8 +169,9 @@ class RestApiPageTest {
 
     @Test
     void everyEndpointHasAnExampleAndEveryExampleIsTrue() throws Exception {
-        Set<String> without = new TreeSet<>(served().keySet());
-        without.removeIf(route -> !isBuiltIn(route));
+        Map<String, String> builtIn = served();
+        builtIn.values().retainAll(Set.of("ipfs-cluster", "pinion"));
+        Set<String> without = builtIn.keySet();
         Matcher example = EXAMPLE.matcher(page);
         int examples = 0;
         while (example.find()) {

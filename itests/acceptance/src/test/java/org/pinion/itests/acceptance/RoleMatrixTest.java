@@ -28,12 +28,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -47,20 +48,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.RouteDeclarations.Declared;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ComponentBundle;
+import org.pinion.itests.testkit.GeneratedSection;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
  * Tries every route of every API of a running peer without credentials and with every role. The routes and their roles come from
- * the peer's own declarations, and the page of roles pins them down, so that a new or changed route fails until somebody has
+ * the peer's own declarations, and the manual pins them down, so that a new or changed route fails until somebody has
  * reviewed it there.
  */
 @Extended
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RoleMatrixTest {
-    private static final Path PAGE = Path.of("../../docs/reference/roles.md");
+    private static final Pattern LISTED_ROUTE = Pattern.compile("(?m)^\\| `([A-Z]+ /[^`]*)` \\| ([a-z]+)");
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final List<String> ROLES = List.of("none", "read", "add", "own", "manage", "admin");
     /** Bundles at level 170 are alternatives that were not chosen. */
@@ -198,26 +201,66 @@ class RoleMatrixTest {
 
     @Test
     @Order(1)
-    void thePageOfRolesListsEveryRoute() throws IOException {
-        Map<String, StringBuilder> tables = new TreeMap<>();
-        for (Declared route : routes) {
-            // These repeat other rows: the listener for old clients, and Kubo's commands by another method.
-            if (!route.api().equals("restapi.legacy")
-                    && !(route.api().equals("ipfsproxy") && route.method().equals("GET"))) {
-                tables.computeIfAbsent(
-                                route.api(), api -> new StringBuilder("\n## " + api + "\n\n|route|role|\n|---|---|\n"))
-                        .append("|`" + route.method() + " " + route.path() + "`|" + route.role() + "|\n");
+    void theManualListsEveryRoute() throws IOException {
+        Map<List<String>, List<String>> byApiAndRole = new LinkedHashMap<>();
+        routes.stream()
+                .filter(route -> !route.api().startsWith("restapi"))
+                // The proxy takes the same commands by GET.
+                .filter(route ->
+                        !(route.api().equals("ipfsproxy") && route.method().equals("GET")))
+                .sorted(Comparator.comparing(Declared::api).thenComparing(route -> ROLES.indexOf(route.role())))
+                .forEach(route -> byApiAndRole
+                        .computeIfAbsent(
+                                List.of(route.api(), issuesTokens(route) ? "password" : route.role()),
+                                any -> new ArrayList<>())
+                        .add(listedName(route).replace("POST /api/v0/", "")));
+        List<List<String>> rows = new ArrayList<>();
+        byApiAndRole.forEach((key, names) -> rows.add(List.of(key.get(0), key.get(1), GeneratedSection.code(names))));
+        new GeneratedSection("reference/rest-api.md", "other-routes")
+                .table(List.of("API", "least role", "routes"), rows)
+                .verify();
+
+        assertThat(routes)
+                .filteredOn(route -> route.api().equals("restapi"))
+                .extracting(RoleMatrixTest::listedName)
+                .isSubsetOf(listedRoles().keySet());
+        assertThat(rolesOf("restapi.legacy")).isEqualTo(rolesOf("restapi"));
+    }
+
+    private static boolean issuesTokens(Declared route) {
+        return route.path().equals("/token");
+    }
+
+    private static String listedName(Declared route) {
+        return route.method() + " " + route.path().replace("...}", "}");
+    }
+
+    /** By REST route, the role that suffices without a condition, as the manual has it. */
+    private static Map<String, String> listedRoles() {
+        return LISTED_ROUTE
+                .matcher(ManualSection.of("reference/rest-api.md", "Routes").text())
+                .results()
+                .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
+    }
+
+    /** A handler can refuse a caller whom the declaration admits, and then the manual has to name more than the declared role. */
+    @Test
+    @Order(6)
+    void theManualPromisesALimitedRoleExactlyTheRoutesThatServeIt() throws Exception {
+        Map<String, String> listed = listedRoles();
+        List<String> faults = new ArrayList<>();
+        for (Declared route : allowedTo("own")) {
+            if (route.api().equals("restapi") || issuesTokens(route)) {
+                String path = route.path().replace("{user}", route.role()).replaceAll("\\{[^}]+}", "nothing");
+                String required = path.endsWith("/versions") ? "?cid=" + target : "";
+                Answer answer = send(route.role(), route.port(), route.method(), path + required, "");
+                boolean served = answer.status != 401 && answer.status != 403;
+                if (served != route.role().equals(listed.get(listedName(route)))) {
+                    faults.add(route + " as " + route.role() + ": " + answer);
+                }
             }
         }
-        String page = Files.readString(PAGE);
-        String expected = page.substring(0, page.indexOf("\n## ")) + String.join("", tables.values());
-        if (Boolean.getBoolean("pinion.pages.write")) {
-            Files.writeString(PAGE, expected);
-        }
-        assertThat(Files.readAllLines(PAGE))
-                .as("review the role of each new route, then run ./pinion pages")
-                .containsExactlyElementsOf(expected.lines().toList());
-        assertThat(rolesOf("restapi.legacy")).isEqualTo(rolesOf("restapi"));
+        assertThat(faults).isEmpty();
     }
 
     private static List<String> rolesOf(String api) {

@@ -17,6 +17,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,6 +91,34 @@ final class Bundles {
     /** The classes of all bundles. */
     static JavaClasses code() {
         return Imported.CODE;
+    }
+
+    /** A new loader for the classes of all bundles. It reads only folders, so it need not be closed. */
+    static ClassLoader classLoader() {
+        List<URL> folders = new ArrayList<>();
+        try {
+            for (Row bundle : rows()) {
+                folders.add(bundle.classes().toUri().toURL());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new URLClassLoader(folders.toArray(URL[]::new), Bundles.class.getClassLoader());
+    }
+
+    /** The Java files of all bundles, without their tests. */
+    static List<Path> mainSources() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        for (Row bundle : rows()) {
+            if (Files.isDirectory(bundle.sources())) {
+                try (Stream<Path> files = Files.walk(bundle.sources())) {
+                    files.filter(file -> file.toString().endsWith(".java"))
+                            .sorted()
+                            .forEach(sources::add);
+                }
+            }
+        }
+        return sources;
     }
 
     static List<Row> rows() {

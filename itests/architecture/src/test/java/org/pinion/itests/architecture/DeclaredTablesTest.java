@@ -19,51 +19,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.pinion.client.catalogue.Catalogue;
 import org.pinion.spi.endpoint.Endpoint;
-import org.pinion.spi.endpoint.EndpointCommand;
 
-/** The tables that {@code ./pinion pages} derives from the declarations of all bundles. */
+/** The table of features that {@code ./pinion pages} derives from the declarations of all bundles. */
 class DeclaredTablesTest {
     private static final Set<String> CORE = Set.of("pinion-api-restapi", "pinion-cluster", "pinion-state");
-    private static final Set<String> ON_OTHER_PAGES =
-            Set.of("pinion-api-restapi", "pinion-api-content", "pinion-access-oidc");
-    private static final String TABLE_HEAD = "| endpoint | command | description |\n|---|---|---|\n";
-
-    @Test
-    void theMaintenancePageListsTheEndpointsWithTheirCommands() throws IOException {
-        Path page = Bundles.ROOT.resolve("docs/reference/maintenance.md");
-        String text = Files.readString(page);
-        String rows = ShippedEndpoints.byFeature().entrySet().stream()
-                .filter(feature -> !ON_OTHER_PAGES.contains(feature.getKey()))
-                .flatMap(feature -> feature.getValue().stream())
-                .sorted(Comparator.comparing(Endpoint::path).thenComparing(Endpoint::method))
-                .map(endpoint -> "| `%s %s` | %s | %s |\n"
-                        .formatted(
-                                endpoint.method(),
-                                endpoint.path().replace("...}", "}"),
-                                endpoint.command()
-                                        .map(DeclaredTablesTest::usage)
-                                        .orElse(""),
-                                endpoint.summary()))
-                .collect(Collectors.joining());
-
-        assertGenerated(page, text.substring(0, text.indexOf(TABLE_HEAD)) + TABLE_HEAD + rows);
-    }
-
-    private static String usage(EndpointCommand command) {
-        String arguments = String.join(" ", command.arguments()).toUpperCase(Locale.ROOT);
-        return "`" + (command.words() + " " + arguments).strip() + "`";
-    }
 
     @Test
     void everyPathAndCommandLeadsToItsFeature() throws IOException {

@@ -22,15 +22,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The troubleshooting page lists exactly the problem codes of the sources. Codes reach {@code Problem} through constants and
+ * The reference lists exactly the problem codes of the sources. Codes reach {@code Problem} through constants and
  * parameters, so every literal of a code's shape in a class that deals with problems counts as one unless it is listed here.
  */
 class ProblemCodesPageTest {
-    private static final Path ROOT = Path.of("..", "..");
     private static final Pattern DEALS_WITH_PROBLEMS = Pattern.compile("\\b(Problem|LastingProblem|StoreFaults)\\b");
     private static final Pattern HYPHENATED_LITERAL = Pattern.compile("\"([a-z][a-z0-9]*(?:-[a-z0-9]+)+)\"");
     private static final Pattern CONSTANT = Pattern.compile("static final String \\w+ = \"([a-z0-9-]+)\"");
@@ -51,11 +49,8 @@ class ProblemCodesPageTest {
     }
 
     private static List<String> documentedCodes() throws IOException {
-        return Files.readString(ROOT.resolve("docs/operate/troubleshooting.md"))
+        return Files.readString(Bundles.ROOT.resolve("docs/reference/problems.md"))
                 .lines()
-                .dropWhile(line -> !line.equals("## Problem codes"))
-                .skip(1)
-                .takeWhile(line -> !line.startsWith("#"))
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(row -> matches(INLINE_CODE, row.substring(0, row.indexOf('|', 1))).stream())
                 .toList();
@@ -63,15 +58,12 @@ class ProblemCodesPageTest {
 
     private static Set<String> codesOfTheSources() throws IOException {
         Set<String> codes = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(ROOT.resolve("bundles"))) {
-            for (Path file : files.filter(path -> path.toString().matches(".*/src/main/java/.*\\.java"))
-                    .toList()) {
-                String source = Files.readString(file);
-                if (file.endsWith("ProblemCodes.java")) {
-                    codes.addAll(matches(CONSTANT, source));
-                } else if (DEALS_WITH_PROBLEMS.matcher(source).find() || file.endsWith("DamagedLogs.java")) {
-                    codes.addAll(matches(HYPHENATED_LITERAL, source));
-                }
+        for (Path file : Bundles.mainSources()) {
+            String source = Files.readString(file);
+            if (file.endsWith("ProblemCodes.java")) {
+                codes.addAll(matches(CONSTANT, source));
+            } else if (DEALS_WITH_PROBLEMS.matcher(source).find() || file.endsWith("DamagedLogs.java")) {
+                codes.addAll(matches(HYPHENATED_LITERAL, source));
             }
         }
         codes.removeAll(NOT_CODES);

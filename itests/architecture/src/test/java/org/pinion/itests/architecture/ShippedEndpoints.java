@@ -15,10 +15,7 @@ package org.pinion.itests.architecture;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -46,12 +43,7 @@ final class ShippedEndpoints {
                 .filter(bundle -> Files.isDirectory(bundle.sources()))
                 .toList();
         try {
-            List<URL> folders = new ArrayList<>();
-            for (Bundles.Row bundle : bundles) {
-                folders.add(bundle.classes().toUri().toURL());
-            }
-            // It stays open, because the schemas of responses are derived on first use.
-            ClassLoader loader = new URLClassLoader(folders.toArray(URL[]::new), Endpoint.class.getClassLoader());
+            ClassLoader loader = Bundles.classLoader();
             Map<String, List<Endpoint>> features = new TreeMap<>();
             for (Bundles.Row bundle : bundles) {
                 features.put(

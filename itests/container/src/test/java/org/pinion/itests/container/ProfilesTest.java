@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -82,8 +83,9 @@ class ProfilesTest {
     }
 
     private static void namesTheFeaturesThatItLacks(TestPeer peer) throws Exception {
-        Matcher route = Pattern.compile("`GET (/[a-z/-]+)`")
-                .matcher(Files.readString(Path.of("../../docs/reference/maintenance.md")));
+        // The stream of events never ends.
+        Matcher route = Pattern.compile("`GET (/(?!events)[a-z/-]+)`")
+                .matcher(ManualSection.of("reference/rest-api.md", "Routes").text());
         while (route.find()) {
             assertThat(peer.get(route.group(1)).body()).as(route.group()).doesNotContain("\"not found\"");
         }

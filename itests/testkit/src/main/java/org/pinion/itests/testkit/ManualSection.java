@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param text the Markdown below the heading
  */
 public record ManualSection(String name, String text) {
-    private static final Path DOCS = Stream.of("../../docs", "../../../docs")
+    static final Path DOCS = Stream.of("../../docs", "../../../docs")
             .map(Path::of)
             .filter(Files::isDirectory)
             .findFirst()

@@ -118,8 +118,9 @@ public final class AuditComponent implements AuditLog, ProblemSource, FigureSour
     public List<Figure> figures() {
         return Stream.of(AuditCategory.values())
                 .map(category -> Figure.counter(
-                                "pinion_audit_dropped", "Entries that the audit log could not keep", (double)
-                                        jobs.droppedSinceStart(category))
+                                "pinion_audit_dropped",
+                                "Entries that the audit log could not keep, by category",
+                                (double) jobs.droppedSinceStart(category))
                         .with("category", category.text()))
                 .toList();
     }

@@ -123,7 +123,7 @@ final class HealthRoutes {
                         .permission(Permission.READ)
                         .response(Payload.json(ApiSchema.arrayOf(ApiSchema.STRING)))
                         .rawOf(HealthRoutes::names),
-                Endpoint.post("GetToken", "/token", "Issues a bearer token for the caller")
+                Endpoint.post("GetToken", "/token", "Issues a bearer token for a user in basic_auth_credentials")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()

@@ -74,17 +74,19 @@ final class DiskReport {
             List.of(
                             Figure.gauge(
                                     "pinion_disk_capacity_bytes",
-                                    "Bytes that blocks may take on a disk",
+                                    "Bytes that blocks may take on a disk, by folder",
                                     disk.capacityBytes()),
                             Figure.gauge(
-                                    "pinion_disk_used_bytes", "Bytes that blocks take on a disk", disk.usedBytes()),
+                                    "pinion_disk_used_bytes",
+                                    "Bytes that blocks take on a disk, by folder",
+                                    disk.usedBytes()),
                             Figure.gauge(
                                     "pinion_disk_free_bytes",
-                                    "Bytes of blocks that still fit on a disk",
+                                    "Bytes of blocks that still fit on a disk, by folder",
                                     disk.freeBytes()),
                             Figure.gauge(
                                     "pinion_disk_failed",
-                                    "1 while a disk is failed",
+                                    "1 while a disk is failed, by folder",
                                     disk.state() == State.FAILED ? 1 : 0))
                     .forEach(figure ->
                             all.add(figure.with("folder", disk.folder().toString())));

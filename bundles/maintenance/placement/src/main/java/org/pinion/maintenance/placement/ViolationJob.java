@@ -249,8 +249,9 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
                 Figure.gauge("pinion_placement_pins", "Pins to which placement rules apply", (double) last.withRules));
         for (Violation.Kind kind : Violation.Kind.values()) {
             double pins = last.counts.getOrDefault(kind, 0L).doubleValue();
-            figures.add(Figure.gauge("pinion_placement_violations", "Pins that break their placement rules", pins)
-                    .with("kind", kind.text()));
+            figures.add(
+                    Figure.gauge("pinion_placement_violations", "Pins that break their placement rules, by kind", pins)
+                            .with("kind", kind.text()));
         }
         return figures;
     }

@@ -98,8 +98,9 @@ final class RepairHealth {
                         status.holdReason(parts).isEmpty() ? 0 : 1),
                 Figure.gauge("pinion_repair_moves_in_flight", "Moves that this peer has in flight", status.moves()),
                 Figure.gauge(
-                        "pinion_repair_in_flight_bytes", "Known bytes of the copies that those moves fetch", (double)
-                                status.bytesInFlight()),
+                        "pinion_repair_in_flight_bytes",
+                        "Known bytes of the copies that the moves in flight fetch",
+                        (double) status.bytesInFlight()),
                 Figure.gauge("pinion_repair_pins_waiting", "Pins that wait for a move", (double) status.totalWaiting()),
                 Figure.gauge(
                         "pinion_repair_pins_without_target", "Pins that need a copy which no peer can take", (double)
@@ -115,11 +116,13 @@ final class RepairHealth {
                                 .mapToLong(drain -> drain.left().bytes())
                                 .sum())));
         status.done().forEach((reason, amount) -> {
-            figures.add(Figure.counter("pinion_repair_moves", "Moves that this peer has made", (double) amount.pins())
+            figures.add(Figure.counter(
+                            "pinion_repair_moves", "Moves that this peer has made, by reason", (double) amount.pins())
                     .with("reason", reason));
             figures.add(Figure.counter(
-                            "pinion_repair_moved_bytes", "Known bytes that this peer's moves have copied", (double)
-                                    amount.bytes())
+                            "pinion_repair_moved_bytes",
+                            "Known bytes that this peer's moves have copied, by reason",
+                            (double) amount.bytes())
                     .with("reason", reason));
         });
         return figures;

@@ -106,7 +106,7 @@ public final class TrashComponent {
         for (TrashReleaseJob.Reason reason : TrashReleaseJob.Reason.values()) {
             figures.add(Figure.counter(
                             "pinion_trash_released",
-                            "Pins removed from this peer's trash for good",
+                            "Pins removed from this peer's trash for good, by reason",
                             releases.count(reason))
                     .with("reason", reason.text()));
         }

@@ -137,22 +137,28 @@ final class PeerFigures implements FigureSource {
 
     private static void traffic(String protocol, Bandwidth.Usage usage, List<Figure> out) {
         String label = protocol.isEmpty() ? "none" : protocol;
-        out.add(Figure.counter("pinion_network_received_bytes", "Bytes received by protocol", usage.totalInBytes())
+        out.add(Figure.counter(
+                        "pinion_network_received_bytes",
+                        "Bytes received on the cluster network, by protocol",
+                        usage.totalInBytes())
                 .with("protocol", label));
-        out.add(Figure.counter("pinion_network_sent_bytes", "Bytes sent by protocol", usage.totalOutBytes())
+        out.add(Figure.counter(
+                        "pinion_network_sent_bytes",
+                        "Bytes sent on the cluster network, by protocol",
+                        usage.totalOutBytes())
                 .with("protocol", label));
     }
 
     private static void health(Health known, List<Figure> out) {
-        out.add(Figure.gauge("pinion_ready", "Whether this peer can do its work: 1 or 0", known.isReady() ? 1 : 0));
+        out.add(Figure.gauge("pinion_ready", "1 while this peer is ready", known.isReady() ? 1 : 0));
         out.add(Figure.gauge(
                 "pinion_peers",
-                "Peers that told lately that they live, this one included",
+                "Live peers, including this one",
                 known.metrics(PING).size()));
         Map<String, Integer> problems = new HashMap<>();
         known.problems().forEach(problem -> problems.merge(problem.code(), 1, Integer::sum));
         problems.forEach((code, number) ->
-                out.add(Figure.gauge("pinion_problems", "What is wrong with this peer now, by code", number)
+                out.add(Figure.gauge("pinion_problems", "Current problems of this peer, by code", number)
                         .with("code", code)));
     }
 
@@ -174,12 +180,12 @@ final class PeerFigures implements FigureSource {
                     .with("name", name));
             out.add(Figure.gauge(
                             "pinion_work_running_seconds",
-                            "How long the task has run that runs longest, by lane or pool",
+                            "Age of the longest running task, by lane or pool",
                             sum[4] / 1000.0)
                     .with("name", name));
             out.add(Figure.counter("pinion_work_done", "Tasks that ended, by lane or pool", sum[2])
                     .with("name", name));
-            out.add(Figure.counter("pinion_work_refused", "Tasks that did not fit, by lane or pool", sum[3])
+            out.add(Figure.counter("pinion_work_refused", "Tasks that a full queue refused, by lane or pool", sum[3])
                     .with("name", name));
         });
     }

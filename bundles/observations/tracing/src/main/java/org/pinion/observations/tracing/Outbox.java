@@ -155,10 +155,12 @@ final class Outbox implements OperationListener, FigureSource, AutoCloseable {
     @Override
     public List<Figure> figures() {
         return List.of(
-                Figure.counter("pinion_traces_sent", "Operations that the collector of traces took", sent.get()),
+                Figure.counter("pinion_traces_sent", "Spans that the trace collector accepted", sent.get()),
                 Figure.counter(
-                        "pinion_traces_dropped", "Operations that were dropped on their way there", dropped.get()),
-                Figure.gauge("pinion_traces_waiting", "Operations that wait to be sent there", waiting.size()));
+                        "pinion_traces_dropped",
+                        "Spans that were dropped before they reached the collector",
+                        dropped.get()),
+                Figure.gauge("pinion_traces_waiting", "Spans that are queued for the collector", waiting.size()));
     }
 
     /** What waits is sent if the collector takes it. */

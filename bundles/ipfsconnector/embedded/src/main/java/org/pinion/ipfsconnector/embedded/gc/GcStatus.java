@@ -194,7 +194,10 @@ final class GcStatus {
     synchronized List<Figure> figures() {
         List<Figure> all = new ArrayList<>();
         for (GcTrigger trigger : GcTrigger.values()) {
-            all.add(Figure.counter("pinion_gc_runs", "Completed garbage collections", runs.getOrDefault(trigger, 0L))
+            all.add(Figure.counter(
+                            "pinion_gc_runs",
+                            "Completed garbage collections, by trigger",
+                            runs.getOrDefault(trigger, 0L))
                     .with("trigger", trigger.text()));
         }
         all.add(Figure.counter("pinion_gc_seconds", "Time spent in garbage collections", runTime.toMillis() / 1000.0));
