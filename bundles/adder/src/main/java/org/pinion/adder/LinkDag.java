@@ -27,7 +27,7 @@ import org.pinion.ipld.multiformats.Hashes;
  * The dag-cbor nodes that list links: one {@code {"0": link, "1": link, …}}, or one such node of nodes when there are too
  * many. The same bytes as the reference's, the empty last node of an exact multiple included.
  *
- * @spec docs/use/adding.md "Shards"
+ * @spec bundles/adder/README.md "Shards"
  */
 final class LinkDag {
     /** Most links of one node. */

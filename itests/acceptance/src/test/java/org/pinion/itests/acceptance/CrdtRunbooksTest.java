@@ -138,7 +138,7 @@ class CrdtRunbooksTest {
         report.awaitOn(peers);
         runbook.run("operate/backup.md", "Export the pin set");
 
-        List<String> pinning = runbook.with("CID", report.cid()).run("use/pinning.md", "Pin, list and unpin");
+        List<String> pinning = runbook.with("CID", report.cid()).run("use/store.md", "Pin, list and unpin");
         assertThat(pinning.get(1)).contains(report.cid() + " | report |");
         assertThat(pinning.get(2)).contains(": PINNED");
         assertThat(pinning.get(3)).isEmpty();
@@ -237,7 +237,7 @@ class CrdtRunbooksTest {
                 (ObjectNode) json.readTree(a.get("/allocations/" + site.cid()).body());
         expected.put("name", "report").put("expire_at", "0001-01-01T00:00:00Z");
 
-        runbook.with("CID", site.cid()).run("use/pinning.md", "Change a pin");
+        runbook.with("CID", site.cid()).run("use/store.md", "Change a pin");
         String added = runbook.run("curl -fsSi -F file=@content.txt 'http://127.0.0.1:9094/add?merge=true'")
                 .get(0);
 

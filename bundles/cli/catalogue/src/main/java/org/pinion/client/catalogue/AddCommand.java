@@ -45,6 +45,7 @@ final class AddCommand {
             options. Several paths are wrapped in one directory. In a peer's shell, files are read on the peer's \
             machine with the peer's permissions.
             With --format car, a CAR file with a single root is imported, and the options about blocks have no effect.
+            If a CAR is split into parts, add them with --no-pin, and within an hour the part with the root without it.
             With --local, the command waits only for the contacted peer, which is faster; the others fetch what they lack \
             when they pin.
             A replication factor of -1 means every peer, and 0 means the cluster's default. Adding content again \
@@ -83,7 +84,7 @@ final class AddCommand {
         options.add(Option.flag("inline small blocks into their CIDs", "inline"));
         options.add(Option.number("32", "largest block to inline, in bytes", "inline-limit"));
         options.addAll(AddFlags.shards());
-        options.add(Option.flag("reference the content of URLs instead of copying it", "nocopy"));
+        options.add(Option.flag("reference the content of URLs instead of copying it; Pinion peers refuse this", "nocopy"));
         return new Command<>(
                 "add",
                 List.of(new Argument("path", true, true, Source.FILE)),

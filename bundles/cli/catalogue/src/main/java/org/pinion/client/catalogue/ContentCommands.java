@@ -82,6 +82,7 @@ final class ContentCommands {
                         Saves the content under its name in the current directory. The download is written to a \
                         .part file or directory, and gets its name only when it is complete. After an interruption, \
                         the same command resumes it. Nothing is overwritten without --force.
+                        After a power failure, delete the .part and start again, because downloads are not fsynced.
                         """ + TARGETS,
                         List.of(
                                 Example.of("{} website", "downloads the pin named website"),

@@ -53,12 +53,14 @@ final class ImportCommands {
             Kubo changes nothing and fetches nothing; content that it has only in part is reported and not pinned.
 
             If Kubo has API.Authorizations, put the AuthSecret into $KUBO_API_AUTH or into the file of --token-file.
+            It must allow pin/ls, files/stat, ls, dag/export and block/get.
 
             """;
     private static final String SERVICE = """
             Pins everything that a service of the IPFS Pinning Service API lists, with names and metadata, and waits \
             until the cluster's nodes have fetched the content from the service's nodes. The URL is the service's \
             endpoint, as for ipfs pin remote service add. Nothing at the service is changed.
+            If the service names no nodes, give --origins in the first run, because existing pins keep their origins.
 
             Put the access token into $PINNING_SERVICE_TOKEN or into the file of --token-file.
 

@@ -151,6 +151,7 @@ final class PinCommands {
                 """
                 Removes items from the shared pin set immediately; the IPFS nodes unpin them afterwards. The status is \
                 printed one second later. --file unpins a list in any format that pin add --file takes.
+                While the content is in the trash, trash restore undoes the unpin.
                 """,
                 List.of(
                         Example.of("{} bafy…", "unpins a CID"),

@@ -100,6 +100,10 @@ final class PlacementEndpoints implements EndpointProvider {
                                 Parameter.query(Rules.SPREAD, TEXT, "The tag to spread the copies over"))
                         .response(Documents.json(PlacementExplanation.class))
                         .command(EndpointCommand.of("explain", "cid")
+.describedAs("""
+                                        Peers are judged as they are now, not as they were at the time of pinning. The braces hold the metrics by \
+                                        which the allocator ranks them.
+                                        """)
                                 .example("{} photos", "explains where the pin named photos is")
                                 .example(
                                         "{} --replication 2 --spread region photos",
@@ -124,6 +128,10 @@ final class PlacementEndpoints implements EndpointProvider {
                                 Parameter.query("after", TEXT, "The last CID of the previous page"))
                         .response(Documents.lines(PlacementViolation.class))
                         .command(EndpointCommand.of("placement violations")
+.describedAs("""
+                                        The kind is forbidden if a holder is excluded or lacks a required tag, uneven if a group has at least two \
+                                        copies more than another that could take one, and invalid if the rules cannot be read.
+                                        """)
                                 .example("{} --limit 20", "lists the first 20")
                                 .column("CID", "cid")
                                 .column("KIND", "kind")

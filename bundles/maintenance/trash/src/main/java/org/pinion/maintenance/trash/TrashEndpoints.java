@@ -135,6 +135,8 @@ final class TrashEndpoints implements EndpointProvider {
                                 .describedAs("""
 The role manage restores any pin. After "config set access.selfservice.restore true", users with the role own \
 undo their own unpins, within their quota.
+An expiry that has passed is dropped, and sharded content needs all of its shards. A peer that was offline \
+records an unpin when it learns of it, so an old unpin can look recent: check --since with --dry-run.
 """)
                                 .example("{} thesis", "pins the content named thesis again")
                                 .example(
@@ -151,6 +153,10 @@ undo their own unpins, within their quota.
                         .parameters(PINS)
                         .response(Documents.lines(TrashEmptyResult.class))
                         .command(EndpointCommand.of("trash empty", "pin")
+.describedAs("""
+                                        The next garbage collection frees the space. Emptying sharded content also removes the shards that it \
+                                        shares with other content in the trash.
+                                        """)
                                 .example("{} thesis", "gives up that pin, so that its space can be freed")
                                 .shownAs("{message}"))
                         .jsonOf(TrashEndpoints::empty));
