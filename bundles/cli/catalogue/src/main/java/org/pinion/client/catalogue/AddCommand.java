@@ -84,7 +84,8 @@ final class AddCommand {
         options.add(Option.flag("inline small blocks into their CIDs", "inline"));
         options.add(Option.number("32", "largest block to inline, in bytes", "inline-limit"));
         options.addAll(AddFlags.shards());
-        options.add(Option.flag("reference the content of URLs instead of copying it; Pinion peers refuse this", "nocopy"));
+        options.add(
+                Option.flag("reference the content of URLs instead of copying it; Pinion peers refuse this", "nocopy"));
         return new Command<>(
                 "add",
                 List.of(new Argument("path", true, true, Source.FILE)),

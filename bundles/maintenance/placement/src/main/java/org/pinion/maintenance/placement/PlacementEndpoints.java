@@ -100,7 +100,7 @@ final class PlacementEndpoints implements EndpointProvider {
                                 Parameter.query(Rules.SPREAD, TEXT, "The tag to spread the copies over"))
                         .response(Documents.json(PlacementExplanation.class))
                         .command(EndpointCommand.of("explain", "cid")
-.describedAs("""
+                                .describedAs("""
                                         Peers are judged as they are now, not as they were at the time of pinning. The braces hold the metrics by \
                                         which the allocator ranks them.
                                         """)
@@ -128,7 +128,7 @@ final class PlacementEndpoints implements EndpointProvider {
                                 Parameter.query("after", TEXT, "The last CID of the previous page"))
                         .response(Documents.lines(PlacementViolation.class))
                         .command(EndpointCommand.of("placement violations")
-.describedAs("""
+                                .describedAs("""
                                         The kind is forbidden if a holder is excluded or lacks a required tag, uneven if a group has at least two \
                                         copies more than another that could take one, and invalid if the rules cannot be read.
                                         """)

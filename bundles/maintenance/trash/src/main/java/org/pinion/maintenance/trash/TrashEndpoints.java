@@ -153,7 +153,7 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                         .parameters(PINS)
                         .response(Documents.lines(TrashEmptyResult.class))
                         .command(EndpointCommand.of("trash empty", "pin")
-.describedAs("""
+                                .describedAs("""
                                         The next garbage collection frees the space. Emptying sharded content also removes the shards that it \
                                         shares with other content in the trash.
                                         """)
