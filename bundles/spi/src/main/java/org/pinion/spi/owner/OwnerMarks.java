@@ -43,7 +43,7 @@ import org.pinion.spi.cluster.PinClaims;
  * @param listed the other owners that the pin was written for, at most {@link #MAX_LISTED} of each kind
  * @param operators the pin as the operator alone would have it; null if the operator is no owner
  * @param restored whether it comes from a backup, and the owners that have ended since are still to be brought back
- * @spec docs/concepts/owners.md "Format"
+ * @spec bundles/cluster/pin-owners.md "Format"
  */
 public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean restored) {
     /** A pin lists the owners with the highest IDs. */

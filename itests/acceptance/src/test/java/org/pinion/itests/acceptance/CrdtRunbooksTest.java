@@ -41,7 +41,7 @@ import org.pinion.itests.testkit.TestPeer;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Extended
 class CrdtRunbooksTest {
-    private static final String FIRST_CLUSTER = "start/first-cluster.md";
+    private static final String FIRST_CLUSTER = "start/three-machines.md";
 
     private TestPeer a;
     private TestPeer b;

@@ -32,10 +32,10 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
-/** Runs the Start page as it stands on three machines, with default ports and settings, and replaces only its placeholders. */
+/** Runs the Start pages as they stand on three machines, with default ports and settings, and replaces only their placeholders. */
 @Extended
 class FirstClusterTest {
-    private static final String PAGE = "start/first-cluster.md";
+    private static final String PAGE = "start/three-machines.md";
     private static final Pattern LINE = Pattern.compile("(.*?) +# on (.*)");
 
     private final Map<String, IsolatedMachine> machines = new HashMap<>();
@@ -93,13 +93,25 @@ class FirstClusterTest {
                 .containsIgnoringCase("<!doctype html>");
     }
 
-    private void formCluster() throws IOException {
-        run(first.block(0));
+    /** The page for three machines may continue with this peer, because it starts its first one in the same way. */
+private void tryOneMachine() throws IOException {
+assertThat(onA("Start a peer")).isEqualToIgnoringWhitespace(first.block(0));
+assertThat(run(onA("Store a folder"))).last().isEqualTo("<h1>Hello</h1>\n");
+assertThat(run(onA("Unpin it, and undo that")).get(1)).startsWith("restored ");
+assertThat(run(onA("Publish it")).get(0)).contains("/ipns/");
+}
+
+private static String onA(String heading) {
+return ManualSection.of("start/one-machine.md", heading).block(0).replace("\n", " # on A\n");
+}
+
+private void formCluster() throws IOException { run(first.block(0));
         // The invitations start a moment after the peer is ready, sooner than a person can type.
         machines.get("A")
                 .run("until ipfs-cluster-ctl invitations ls; do sleep 0.2; done")
                 .expectSuccess();
-        ManualSection invite = ManualSection.of(PAGE, "Invite the others");
+        tryOneMachine();
+ManualSection invite = ManualSection.of(PAGE, "Invite the others");
         for (String name : List.of("B", "C")) {
             run(invite.block(0).replace("the new peer", name));
             // Without the key the node stays off the public network, as the inviting one does.

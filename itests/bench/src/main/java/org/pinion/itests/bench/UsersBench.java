@@ -159,7 +159,7 @@ final class UsersBench {
                                 })));
     }
 
-    /** Writes pins and records as a backup has them; docs/concepts/requests.md has the formats. */
+    /** Writes pins and records as a backup has them; bundles/access/requests/pin-requests.md has the formats. */
     private Path writeExport() throws IOException {
         Path export = folder.resolve("pins.jsonl");
         try (BufferedWriter pins = Files.newBufferedWriter(export);

@@ -60,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * Provides the cluster records while the CRDT consensus is configured. They have their own lane and protocol, and share only
  * the cluster's name and its trusted peers with the pin set.
  *
- * @spec docs/concepts/records.md
+ * @spec bundles/state/cluster-records.md
  */
 @Component(
         name = "org.pinion.consensus.crdt.records",
