@@ -94,24 +94,25 @@ class FirstClusterTest {
     }
 
     /** The page for three machines may continue with this peer, because it starts its first one in the same way. */
-private void tryOneMachine() throws IOException {
-assertThat(onA("Start a peer")).isEqualToIgnoringWhitespace(first.block(0));
-assertThat(run(onA("Store a folder"))).last().isEqualTo("<h1>Hello</h1>\n");
-assertThat(run(onA("Unpin it, and undo that")).get(1)).startsWith("restored ");
-assertThat(run(onA("Publish it")).get(0)).contains("/ipns/");
-}
+    private void tryOneMachine() throws IOException {
+        assertThat(onA("Start a peer")).isEqualToIgnoringWhitespace(first.block(0));
+        assertThat(run(onA("Store a folder"))).last().isEqualTo("<h1>Hello</h1>\n");
+        assertThat(run(onA("Unpin it, and undo that")).get(1)).startsWith("restored ");
+        assertThat(run(onA("Publish it")).get(0)).contains("/ipns/");
+    }
 
-private static String onA(String heading) {
-return ManualSection.of("start/one-machine.md", heading).block(0).replace("\n", " # on A\n");
-}
+    private static String onA(String heading) {
+        return ManualSection.of("start/one-machine.md", heading).block(0).replace("\n", " # on A\n");
+    }
 
-private void formCluster() throws IOException { run(first.block(0));
+    private void formCluster() throws IOException {
+        run(first.block(0));
         // The invitations start a moment after the peer is ready, sooner than a person can type.
         machines.get("A")
                 .run("until ipfs-cluster-ctl invitations ls; do sleep 0.2; done")
                 .expectSuccess();
         tryOneMachine();
-ManualSection invite = ManualSection.of(PAGE, "Invite the others");
+        ManualSection invite = ManualSection.of(PAGE, "Invite the others");
         for (String name : List.of("B", "C")) {
             run(invite.block(0).replace("the new peer", name));
             // Without the key the node stays off the public network, as the inviting one does.
