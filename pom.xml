@@ -114,6 +114,7 @@
     <module>bundles/cli/shell</module>
     <module>features</module>
     <module>karaf-assembly/programs</module>
+    <module>karaf-assembly/manual</module>
     <module>karaf-assembly</module>
     <module>karaf-assembly/packages</module>
     <module>archetype/parent</module>
@@ -150,6 +151,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <bytebuddy.version>1.18.17</bytebuddy.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <cyclonedx.version>11.0.1</cyclonedx.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <errorprone.version>2.42.0</errorprone.version>

@@ -43,6 +43,9 @@
       <fileset dir=".." includes="LICENSE,NOTICE" />
       <fileset dir="src/main/doc" />
     </copy>
+    <sync todir="${dist}/manual" overwrite="true">
+      <fileset dir="manual/target/html" />
+    </sync>
     <copy todir="${dist}/licenses/spdx">
       <fileset dir="${project.build.directory}/spdx/licenses" />
     </copy>
@@ -89,9 +92,9 @@
       </manifest>
     </jar>
 
-    <!-- What tells one build of the distribution from another. -->
+    <!-- What tells one build of the distribution from another. etc/build/build.sh replaces the manual without a new assembly. -->
     <checksum algorithm="SHA-256" totalproperty="stamp" todir="${project.build.directory}/checksums">
-      <fileset dir="${dist}" excludes="lib/programs/stamp" />
+      <fileset dir="${dist}" excludes="lib/programs/stamp,manual/**" />
     </checksum>
     <echo file="${dist}/lib/programs/stamp">${stamp}
 </echo>

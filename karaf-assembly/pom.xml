@@ -44,7 +44,20 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Only for the order of the build: layout.xml reads that module's target folder. -->
+    <!-- Only for the order of the build: layout.xml reads the target folders of these two. -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.karaf-assembly.manual</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>pinion-programs</artifactId>

@@ -106,8 +106,26 @@ build_bundles() {
     [ ${#changed[@]} = 0 ] || stamped bundles update_bundles "${changed[@]}"
 }
 
+# A distribution that exists gets the new manual here, which saves assembling it again.
+render_manual() {
+    rm -rf karaf-assembly/manual/target/{classes,maven-status,*.jar}
+    step "rendering the manual" maven -Pmain-only install -pl karaf-assembly/manual || return
+    [ ! -d "$dist" ] || { rm -rf "$dist/manual" && cp -R karaf-assembly/manual/target/html "$dist/manual"; }
+}
+
+# The manual includes the files that its pages link to, which the last rendering has listed.
+build_manual() {
+    local module=karaf-assembly/manual
+    # shellcheck disable=SC2046 # these paths have no blanks
+    if [ ! -e $module/target/inputs.txt ] || ! is_installed $module ||
+        changed_since manual pom.xml docs $module/{pom.xml,src/main} $(<$module/target/inputs.txt); then
+        rm -f "$stamps/manual"
+        stamped manual render_manual
+    fi
+}
+
 build_distribution() {
-    build_bundles || return
+    build_bundles && build_manual || return
     if [ ! -e "$dist/lib/programs/stamp" ] ||
         changed_since distribution "$stamps/bundles" etc/karaf features/{pom.xml,src} karaf-assembly/{*.xml,src,programs/pom.xml}; then
         rm -rf "$stamps/distribution" karaf-assembly/{,programs/}target
@@ -117,7 +135,7 @@ build_distribution() {
 }
 
 build_tarball() {
-    compgen -G "karaf-assembly/target/*.tar.gz" >/dev/null && ! changed_since tarball "$stamps/distribution" ||
+    compgen -G "karaf-assembly/target/*.tar.gz" >/dev/null && ! changed_since tarball "$stamps"/{distribution,manual} ||
         stamped tarball step "packing the .tar.gz" maven -f karaf-assembly assembly:single@archive
 }
 

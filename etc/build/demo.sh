@@ -35,18 +35,13 @@ while [ $# -gt 0 ]; do
         --once) once=1 && shift ;;
         --consensus) consensus=${2:?--consensus needs crdt or raft} && shift 2 ;;
         -*) echo "demo: unknown option $1" >&2 && exit 1 ;;
-        *) paths+=("$1") && shift ;;
+        *)
+            [ -e "$1" ] || { echo "demo: no such file or folder: $1" >&2 && exit 1; }
+            paths+=("$1") && shift
+            ;;
     esac
 done
-if [ ${#paths[@]} -eq 0 ]; then
-    for path in "$root/docs" "$root/README.md"; do
-        [ ! -e "$path" ] || paths+=("$path")
-    done
-fi
-[ ${#paths[@]} -gt 0 ] || { echo "demo: name a file or folder to add" >&2 && exit 1; }
-for path in "${paths[@]}"; do
-    [ -e "$path" ] || { echo "demo: no such file or folder: $path" >&2 && exit 1; }
-done
+[ ${#paths[@]} -gt 0 ] || paths=("$dist/manual")
 
 [[ $consensus =~ ^(crdt|raft)$ ]] || { echo "demo: --consensus is $consensus, not crdt or raft" >&2 && exit 1; }
 [[ $port =~ ^[1-9][0-9]*$ && $port -le 65000 ]] || { echo "demo: --port is $port, not a number up to 65000" >&2 && exit 1; }
@@ -153,6 +148,13 @@ is_ready() { grep -q 'IPFS Cluster is READY' "$dir/peer$1/daemon.log"; }
 sees_all() { [ "$(peer_ctl "$1" peers ls | grep -c 'Sees 2 other peers')" -eq 3 ]; }
 pinned_on_all() { [ "$(peer_ctl 2 status "$1" | grep -c ': PINNED')" -eq 3 ]; }
 
+# serves_html HOST PORT: whether a gateway on this machine answers the site's first page as a browser needs it.
+serves_html() (
+    exec 3<>"/dev/tcp/127.0.0.1/$2" || exit
+    printf 'HEAD / HTTP/1.1\r\nHost: %s:%s\r\nConnection: close\r\n\r\n' "$1" "$2" >&3
+    [ "$(grep -ciE '^(HTTP/1.1 200|content-type: text/html)' <&3)" -eq 2 ]
+)
+
 say "building"
 (cd "$root" && build_distribution && build_class_archives)
 
@@ -210,7 +212,9 @@ name=$(peer_ctl 0 publish --quiet --ttl 10s --name demo "${cids[0]}")
 echo "$name"
 took "published"
 gateway=$(($(<"$dir/peer0/demo.port") + 18))
-link="http://${name#/ipns/}.ipns.localhost:$gateway/"
+host=${name#/ipns/}.ipns.localhost
+link=http://$host:$gateway/
+[ "${paths[0]}" != "$dist/manual" ] || wait_for "the gateway to serve $link" 0 serves_html "$host" "$gateway"
 [ -z "$once" ] || { echo "open:  $link" && exit 0; }
 
 say "addresses"

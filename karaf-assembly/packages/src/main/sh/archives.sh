@@ -83,7 +83,7 @@ install -d "$folder/usr/bin" "$folder/usr/lib/systemd/system" "$folder/usr/share
 ln -s ../lib/pinion/bin/ipfs-cluster-{ctl,follow,service} "$folder/usr/bin/"
 install -m 644 "$root/LICENSE" "$folder/usr/share/doc/pinion/copyright"
 install -m 644 "$distribution"/{NOTICE,README.md} "$folder/usr/share/doc/pinion/"
-ln -s ../../../lib/pinion/licenses "$folder/usr/share/doc/pinion/licenses"
+ln -s ../../../lib/pinion/{licenses,manual} "$folder/usr/share/doc/pinion/"
 for unit in "$root"/etc/deploy/systemd/*; do
     sed 's,/usr/local/bin/,/usr/bin/,' "$unit" >"$folder/usr/lib/systemd/system/${unit##*/}"
 done

@@ -101,7 +101,7 @@ class NoticesTest {
     }
 
     @Test
-    void theArchiveHasTheReadmeTheNoticeAndTheLicences() throws IOException, InterruptedException {
+    void theArchiveHasTheReadmeTheManualTheNoticeAndTheLicences() throws IOException, InterruptedException {
         String top = "pinion-" + VERSION;
         Process tar = new ProcessBuilder(
                         "tar",
@@ -114,7 +114,13 @@ class NoticesTest {
         assertThat(tar.waitFor()).as(listing).isZero();
         assertThat(listing.lines())
                 .contains(
-                        top + "/README.md", top + "/LICENSE", top + "/NOTICE", top + "/licenses/spdx/BSD-3-Clause.txt");
+                        top + "/README.md",
+                        top + "/manual/index.html",
+                        top + "/manual/manual.css",
+                        top + "/manual/operate/recovery.html",
+                        top + "/LICENSE",
+                        top + "/NOTICE",
+                        top + "/licenses/spdx/BSD-3-Clause.txt");
     }
 
     private static String notice() throws IOException {

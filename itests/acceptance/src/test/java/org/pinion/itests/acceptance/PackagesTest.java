@@ -72,14 +72,14 @@ class PackagesTest {
     }
 
     @Test
-    void everyArchiveAndPackageHasTheReadmeTheNoticeAndTheLicences() {
+    void everyArchiveAndPackageHasTheReadmeTheManualTheNoticeAndTheLicences() {
         debian().run(PACKAGES, """
                         for file in $(find /mnt -name '*.tar.gz' -o -name '*.deb'); do
                             case $file in
                                 *.deb) dpkg-deb --contents "$file" ;;
                                 *) tar -tzf "$file" ;;
                             esac >/tmp/listing
-                            for name in README.md LICENSE NOTICE licenses/spdx/BSD-3-Clause.txt; do
+                            for name in README.md manual/index.html LICENSE NOTICE licenses/spdx/BSD-3-Clause.txt; do
                                 grep -Eq "(^[^/]*|/usr/lib/pinion)/$name$" /tmp/listing || { echo "$file lacks $name" >&2; exit 1; }
                             done
                         done
@@ -139,6 +139,8 @@ class PackagesTest {
                 ipfs-cluster-ctl status "$cid" | grep PINNED
 
                 test "$(stat -c %U:%a /var/lib/ipfs-cluster)" = ipfs:700
+                grep -q '<h1' /usr/lib/pinion/manual/operate/recovery.html
+                dpkg --listfiles pinion | grep -Fx /usr/share/doc/pinion/manual
                 zcat /usr/share/man/man1/ipfs-cluster-ctl.1.gz | grep 'peers ls'
                 . /usr/share/bash-completion/completions/ipfs-cluster-service
                 complete -p ipfs-cluster-service
