@@ -86,6 +86,13 @@
       <artifactId>picocli</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The manual is checked with the parser that renders it. -->
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.karaf-assembly.manual</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Writes the reports that the test summary is tested with. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

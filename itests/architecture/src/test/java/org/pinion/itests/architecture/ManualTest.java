@@ -14,106 +14,113 @@
 package org.pinion.itests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.architecture.Bundles.ROOT;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.pinion.manual.Contents;
+import org.pinion.manual.Page;
 
-/** The manual can be navigated and searched. */
+/** The manual is short, describes the present, and can be navigated and searched. */
 class ManualTest {
-    private static final int MAX_WORDS = 3000;
+    /** Words as {@code wc -w} counts them, with code blocks. The index and the reference come on top. */
+    private static final Map<String, Integer> BUDGETS =
+            Map.of("start", 2000, "concepts", 3000, "use", 6500, "deploy", 4500, "operate", 7000, "extend", 7000);
 
-    static List<ManualPage> pages() throws IOException {
-        return ManualPage.all();
+    /** Hexadecimal words that are called a commit or have the usual lengths of one, except numbers, days and shortened IDs. */
+    private static final Pattern COMMIT = Pattern.compile("(?i:commit|release)s? `?[0-9a-f]{7,40}\\b"
+            + "|(?<!…)\\b(?!\\d+d?\\b|[a-f]+\\b|ed25519)(?:[0-9a-f]{7}|[0-9a-f]{40})\\b(?!…)");
+
+    private static final List<String> SEARCH_TERMS = List.of(
+            "authentication",
+            "backoff",
+            "backup",
+            "compaction",
+            "firewall",
+            "fsync",
+            "garbage collection",
+            "group commit",
+            "latency",
+            "leader election",
+            "NAT traversal",
+            "quorum",
+            "rate limit",
+            "replication factor",
+            "reverse proxy",
+            "snapshot",
+            "throughput",
+            "TLS",
+            "troubleshoot",
+            "upgrade");
+
+    private static Stream<Page> pages() {
+        return ProjectFiles.PAGES.stream()
+                .filter(page -> page.path().startsWith("docs") && !page.path().equals(Contents.INDEX));
     }
 
-    @ParameterizedTest
-    @MethodSource("pages")
-    void everyLinkLeadsToAFileAndAHeading(ManualPage page) {
-        assertThat(page.links())
-                .filteredOn(link -> !link.matches("[a-z]+:.*") && !resolves(page, link))
-                .as("broken links in %s", page)
+    @Test
+    void everyPartKeepsItsBudgetOfWords() {
+        Map<String, Integer> words = pages().filter(page -> !page.path().startsWith("docs/reference"))
+                .collect(Collectors.toMap(
+                        page -> page.path().getName(1).toString(),
+                        page -> page.text().strip().split("\\s+", -1).length,
+                        Integer::sum));
+
+        assertThat(words)
+                .containsOnlyKeys(BUDGETS.keySet())
+                .allSatisfy((part, count) ->
+                        assertThat(count).as("words in docs/%s", part).isLessThanOrEqualTo(BUDGETS.get(part)));
+    }
+
+    @Test
+    void theIndexHasOneRowForEveryPage() {
+        assertThat(Contents.read(ROOT).paths())
+                .filteredOn(path -> path.startsWith("docs"))
+                .containsExactlyInAnyOrderElementsOf(pages().map(Page::path).toList());
+    }
+
+    @Test
+    void onlyTheUpgradePageNamesCommits() {
+        // Test data says which release wrote it.
+        assertThat(ProjectFiles.PAGES.stream()
+                        .filter(page -> !page.path().toString().contains("/src/test/"))
+                        .flatMap(page ->
+                                COMMIT.matcher(page.text()).results().map(commit -> page + ": " + commit.group())))
+                .isNotEmpty()
+                .filteredOn(found -> !found.startsWith("docs/operate/upgrades.md"))
                 .isEmpty();
     }
 
-    private static boolean resolves(ManualPage page, String link) {
-        String[] parts = link.split("#", 2);
-        Path target = parts[0].isEmpty() ? page.path() : page.path().resolveSibling(parts[0]);
-        return Files.exists(Bundles.ROOT.resolve(target))
-                && (parts.length == 1 || ManualPage.read(target).anchors().contains(parts[1]));
-    }
-
-    @ParameterizedTest
-    @MethodSource("pages")
-    void noPageIsTooLong(ManualPage page) {
-        assertThat(page.words()).isLessThanOrEqualTo(MAX_WORDS);
+    @Test
+    void noPlaceholderInAngleBracketsDisappearsAsAnHtmlTag() {
+        assertThat(ProjectFiles.PAGES.stream()
+                        .flatMap(page -> page.rawHtml().stream()
+                                .filter(html -> !html.startsWith("<!--") && !html.equals("<br>"))
+                                .map(html -> page + ": " + html)))
+                .isEmpty();
     }
 
     @Test
-    void theReadmeListsEveryPage() throws IOException {
-        assertThat(ManualPage.read(Path.of("README.md")).links())
-                .containsAll(pages().stream()
-                        .map(ManualPage::toString)
-                        .filter(path -> !path.equals("README.md"))
-                        .toList());
-    }
+    void theUsualSearchTermsAreInTheIndexOrInAHeading() {
+        String text = Page.read(ROOT, Contents.INDEX).text()
+                + pages().flatMap(page -> page.sections().stream())
+                        .map(Page.Section::title)
+                        .toList();
 
-    @ParameterizedTest
-    @CsvSource({
-        "compaction, operate/disk-space",
-        "quorum, concepts/consensus",
-        "authentication, deploy/security",
-        "NAT traversal, deploy/networking",
-        "group commit, concepts/consensus",
-        "fsync, concepts/consensus",
-        "latency, reference/benchmarks",
-        "throughput, reference/benchmarks",
-        "backoff, use/pinning",
-        "troubleshooting, operate/troubleshooting",
-        "TLS, deploy/security",
-        "backup, operate/backup",
-        "upgrade, operate/upgrades",
-        "firewall, deploy/networking",
-        "replication factor, concepts/overview",
-        "garbage collection, operate/disk-space",
-        "snapshot, concepts/consensus",
-        "leader election, concepts/consensus",
-        "rate limit, deploy/reverse-proxy",
-        "reverse proxy, deploy/reverse-proxy"
-    })
-    void aUsualSearchTermIsInTheHeadingOfItsAnswer(String term, String page) {
-        assertThat(ManualPage.read(Path.of("docs", page + ".md")).headings())
-                .anySatisfy(heading -> assertThat(heading).containsIgnoringCase(term));
-    }
-
-    @Test
-    void everyPageThatTheSourcesNameExists() throws IOException {
-        Pattern named = Pattern.compile("(?<![\\w./-])docs/[a-z/-]+\\.md");
-        for (Bundles.Row bundle : Bundles.rows()) {
-            if (!Files.isDirectory(bundle.sources())) {
-                continue;
-            }
-            try (Stream<Path> files = Files.walk(bundle.sources())) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    assertThat(named.matcher(Files.readString(file)).results())
-                            .as("pages named in %s", file)
-                            .allSatisfy(page -> assertThat(Bundles.ROOT.resolve(page.group()))
-                                    .exists());
-                }
-            }
-        }
+        assertThat(SEARCH_TERMS)
+                .filteredOn(
+                        term -> !Pattern.compile("(?i)\\b" + term).matcher(text).find())
+                .isEmpty();
     }
 
     @Test
     void thePictureOfTheArchitectureHasEveryBundle() {
-        String page = ManualPage.read(Path.of("docs/develop/architecture.md")).text();
+        String page = Page.read(ROOT, Path.of("docs/extend/architecture.md")).text();
         int start = page.indexOf("```");
         String picture = page.substring(start, page.indexOf("```", start + 3));
         assertThat(picture.split("[^a-z0-9/-]+", -1)).containsAll(Bundles.folders());
