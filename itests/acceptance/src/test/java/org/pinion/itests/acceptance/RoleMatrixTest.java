@@ -252,7 +252,12 @@ class RoleMatrixTest {
         for (Declared route : allowedTo("own")) {
             if (route.api().equals("restapi") || issuesTokens(route)) {
                 String path = route.path().replace("{user}", route.role()).replaceAll("\\{[^}]+}", "nothing");
-                String required = path.endsWith("/versions") ? "?cid=" + target : "";
+                String required = switch (listedName(route)) {
+                    case "POST /names/{name}/versions" -> "?cid=" + target;
+                    case "POST /tokens" -> "?role=read";
+                    case "POST /trash/restore" -> "?name=nothing";
+                    default -> "";
+                };
                 Answer answer = send(route.role(), route.port(), route.method(), path + required, "");
                 boolean served = answer.status != 401 && answer.status != 403;
                 if (served != route.role().equals(listed.get(listedName(route)))) {
