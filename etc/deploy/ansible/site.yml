@@ -10,7 +10,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# Peers on all hosts of the group: installs, configures and upgrades; docs/deploy/ansible.md has an inventory.
+# Peers on all hosts of the group: installs, configures and upgrades; docs/deploy/servers.md has an inventory.
 - name: IPFS cluster
   hosts: ipfs_cluster
   become: true

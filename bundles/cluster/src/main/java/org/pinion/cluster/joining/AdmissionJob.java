@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * Writes a trust record for each writer that has the cluster secret, until that secret is known to peers that are no members. Any
  * thread; the fields that are not volatile belong to the job.
  *
- * @spec docs/deploy/trust.md "Admission by secret"
+ * @spec bundles/cluster/README.md "Admission by secret"
  */
 final class AdmissionJob implements BootstrapListener, MetricListener {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");

@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a peer with an empty store closed and unready until it has founded a cluster, or a member's records are in force. Any thread.
  *
- * @spec docs/deploy/trust.md "Closed until joined"
+ * @spec bundles/cluster/README.md "Closed until joined"
  */
 final class JoinJob implements JoinState, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");

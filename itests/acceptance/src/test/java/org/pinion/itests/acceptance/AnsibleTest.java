@@ -77,7 +77,7 @@ class AnsibleTest {
                 cd /root/ansible
                 cat >hosts.yml <<'END'
                 """
-                                + ManualSection.of("deploy/ansible.md", "Many servers with Ansible")
+                                + ManualSection.of("deploy/servers.md", "Many servers with Ansible")
                                         .block(0) + """
                 END
                 cat >more.yml <<END
@@ -144,7 +144,7 @@ class AnsibleTest {
                 version=${version%%-linux-*}
                 cat >hosts.yml <<'END'
                 """
-                                + ManualSection.of("deploy/ansible.md", "Many servers with Ansible")
+                                + ManualSection.of("deploy/servers.md", "Many servers with Ansible")
                                         .block(0) + """
                 END
                 # this server is the first; how others reach the second is known, and nobody has heard of the third

@@ -45,7 +45,7 @@ class ComposeTest {
 
     @Test
     void aContainerServesIsHealthyStopsWhenAskedAndKeepsItsVolume() {
-        String run = ManualSection.of("deploy/containers.md", "Containers")
+        String run = ManualSection.of("deploy/containers.md", "One container")
                 .block(0)
                 .lines()
                 .dropWhile(line -> !line.startsWith("export "))

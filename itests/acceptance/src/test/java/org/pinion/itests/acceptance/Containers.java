@@ -58,7 +58,7 @@ final class Containers {
     /** Builds the image as the page says; empty, after a line that says why, where that cannot be. */
     static Optional<Containers> in(Path work) {
         Containers containers = new Containers(work);
-        String build = ManualSection.of("deploy/containers.md", "Containers")
+        String build = ManualSection.of("deploy/containers.md", "One container")
                 .block(0)
                 .lines()
                 .filter(line -> line.startsWith("docker build "))

@@ -252,7 +252,7 @@ class CtlTest {
         Path status = Path.of("/proc/" + peer.pid() + "/status");
         assumeTrue(Files.exists(status), "this system does not tell what a process holds");
         Matcher named = Pattern.compile("Give a container ([0-9]+) MiB")
-                .matcher(Files.readString(Path.of("../../docs/deploy/sizing.md")));
+                .matcher(Files.readString(Path.of("../../docs/deploy/servers.md")));
         Matcher most = Pattern.compile("VmHWM:\\s+([0-9]+) kB").matcher(Files.readString(status));
         assertThat(named.find() && most.find()).isTrue();
         assertThat(Long.parseLong(most.group(1)) >> 10).isLessThan(Long.parseLong(named.group(1)));

@@ -171,7 +171,7 @@ class KubernetesTest {
         Optional<Containers> containers = Containers.in(folder);
         assumeTrue(containers.isPresent(), "no containers here");
         copyFunctions(folder);
-        String commands = ManualSection.of("deploy/kubernetes.md", "Deploy three peers")
+        String commands = ManualSection.of("deploy/containers.md", "Three peers on Kubernetes")
                 .block(0)
                 .replace("etc/deploy/kubernetes", "kubernetes");
         String said = containers.get().run("""

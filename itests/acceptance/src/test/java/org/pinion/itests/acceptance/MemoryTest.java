@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** A container of the size that docs/deploy/sizing.md names is enough for a peer under large work. */
+/** A container of the size that docs/deploy/servers.md names is enough for a peer under large work. */
 @EnabledIfSystemProperty(
         named = "pinion.long",
         matches = "true",
@@ -57,7 +57,7 @@ class MemoryTest {
     @Test
     void aPeerUnderLargeWorkStaysBelowTheMemoryThatTheDocsNameForContainers() throws Exception {
         Matcher named = Pattern.compile("Give a container ([0-9]+) MiB")
-                .matcher(Files.readString(Path.of("../../docs/deploy/sizing.md")));
+                .matcher(Files.readString(Path.of("../../docs/deploy/servers.md")));
         assertThat(named.find()).isTrue();
         long limit = Long.parseLong(named.group(1)) << 20;
         try (TestPeer peer = new TestPeer("large", folder.resolve("large"))

@@ -89,7 +89,7 @@ class NamespacesTest {
     /** Writes what three pods run, from the page's commands and a kustomization; returns the lines that give them their places. */
     private String pods(String kustomization) throws IOException {
         assumeTrue(run("command -v kubectl").exitCode() == 0, "needs kubectl");
-        String secret = ManualSection.of("deploy/kubernetes.md", "Deploy three peers")
+        String secret = ManualSection.of("deploy/containers.md", "Three peers on Kubernetes")
                 .block(0)
                 .replace("kubectl apply -k etc/deploy/kubernetes/base", "")
                 .replace("etc/deploy/kubernetes", "kubernetes");

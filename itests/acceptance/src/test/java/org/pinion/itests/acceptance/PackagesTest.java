@@ -109,7 +109,7 @@ class PackagesTest {
         assertThat(debian().run(
                                 PACKAGES,
                                 "cd /mnt\n"
-                                        + ManualSection.of("deploy/systemd.md", "Any server with systemd")
+                                        + ManualSection.of("deploy/servers.md", "Any server with systemd")
                                                 .block(0) + """
                 echo hello >/tmp/hello
                 ipfs-cluster-ctl status "$(ipfs-cluster-ctl add -Q --wait /tmp/hello)"
@@ -125,7 +125,7 @@ class PackagesTest {
                         """
                 cd /mnt
                 """
-                                + ManualSection.of("deploy/systemd.md", "A server with Debian or Ubuntu")
+                                + ManualSection.of("deploy/servers.md", "A server with Debian or Ubuntu")
                                         .block(0) + """
                 echo hello >/tmp/hello
                 cid=$(ipfs-cluster-ctl add -Q --wait /tmp/hello)
@@ -156,7 +156,7 @@ class PackagesTest {
     /** Its cluster is away meanwhile: a follower waits for that while it runs. */
     @Test
     void aFollowerIsAServiceThatSaysWhenItIsReady() {
-        String follow = ManualSection.of("deploy/systemd.md", "A follower as a service")
+        String follow = ManualSection.of("deploy/servers.md", "A follower as a service")
                 .block(0)
                 .replace("https://example.org/service.json", "http://127.0.0.1:8000/service.json");
         assertThat(debian().run(PACKAGES, """
