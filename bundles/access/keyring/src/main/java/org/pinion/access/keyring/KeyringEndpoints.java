@@ -79,7 +79,8 @@ public final class KeyringEndpoints implements EndpointProvider {
                         .response(Documents.lines(SecretFingerprints.class))
                         .command(EndpointCommand.of("secrets ls")
                                 .alias("secret ls")
-.describedAs("A fingerprint is the first 12 digits of the SHA-256 hash of the secret's text.")
+                                .describedAs(
+                                        "A fingerprint is the first 12 digits of the SHA-256 hash of the secret's text.")
                                 .example("{}", "shows how far a rotation has come")
                                 .column("PEER", "peername")
                                 .column("CURRENT", "current")
@@ -125,8 +126,8 @@ public final class KeyringEndpoints implements EndpointProvider {
                 .response(Documents.json(CommandResult.class))
                 .command(command.describedAs(
                                 "A rotation has three steps: \"secrets create\", \"secrets switch\" and \"secrets rm\". The members stay connected throughout."
- + " A step changes nothing unless every member is ready for it. Followers and untrusted peers never get the new secret."
- + " A cluster without a secret cannot get one in this way: set it on all peers and restart them.")
+                                        + " A step changes nothing unless every member is ready for it. Followers and untrusted peers never get the new secret."
+                                        + " A cluster without a secret cannot get one in this way: set it on all peers and restart them.")
                         .shownAs("{message}"))
                 .jsonOf((self, call) -> new CommandResult(self.run(call.texts(exclude.name()), action)));
     }
