@@ -80,7 +80,7 @@ final class CommandTable {
         return new Command<>(
                 "commands",
                 List.of(),
-                "List the commands of this peer by task",
+                "Lists the commands of this peer by task",
                 "",
                 List.of(Example.of("{}", "lists the commands")),
                 List.of(),

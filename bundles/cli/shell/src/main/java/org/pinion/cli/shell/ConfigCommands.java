@@ -43,7 +43,7 @@ final class ConfigCommands {
                 new Command<>(
                         "components",
                         List.of(Argument.perhaps("type", Source.TYPE)),
-                        "Show which implementation of each component type is there",
+                        "Shows which implementation of each component type is there",
                         """
                         Every implementation that is installed or asked for, ours and others', since when it is in its state, \
                         and why one is not active.
@@ -59,7 +59,7 @@ final class ConfigCommands {
                         List.of(
                                 Argument.one("type", Source.TYPE),
                                 Argument.one("implementation", Source.IMPLEMENTATION)),
-                        "Put another implementation in the place of a component",
+                        "Puts another implementation in the place of a component",
                         """
                         For types of which one is wanted: pintracker, monitor, allocator, ipfsconnector. The present one's \
                         configuration goes, the other one's comes, from its section in service.json or with its defaults. \
@@ -71,7 +71,7 @@ final class ConfigCommands {
                 new Command<>(
                         "config-show",
                         List.of(Argument.perhaps("section", Source.CONFIG_SECTION)),
-                        "Show the configuration as it is now",
+                        "Shows the configuration as it is now",
                         """
                         As service.json would hold it, with what was changed since; one section or everything. Secrets are \
                         shown as "***".
@@ -84,7 +84,7 @@ final class ConfigCommands {
                 new Command<>(
                         "config-set",
                         List.of(Argument.one("key", Source.CONFIG_KEY), Argument.any("value", Source.CONFIG_KEY)),
-                        "Change a setting, or add or remove a section, in the running peer",
+                        "Changes a setting, or adds or removes a section, in the running peer",
                         """
                         The value is validated against the schema of its bundle, as in service.json. If it is invalid, or the \
                         component fails with it, the change is refused and the old value stays. A JSON object as the value of a \
@@ -106,7 +106,7 @@ final class ConfigCommands {
                 new Command<>(
                         "config-save",
                         List.of(),
-                        "Write the configuration as it is now to service.json",
+                        "Writes the configuration as it is now to service.json",
                         "Keys that nobody knows are kept, and the old file stays beside it as a copy.",
                         List.of(Example.of("{}", "writes what runs to service.json")),
                         List.of(),
@@ -114,7 +114,7 @@ final class ConfigCommands {
                 new Command<>(
                         "config-reload",
                         List.of(),
-                        "Read service.json again and apply what differs",
+                        "Reads service.json again and applies what differs",
                         """
                         As SIGUSR1 does. The file is checked whole: with any fault nothing changes. Unsaved changes are kept, \
                         and the reload is refused if the file changes one of their keys to something else. Prints what was \

@@ -81,7 +81,7 @@ final class EventsCommand {
         return new Command<>(
                 "events",
                 List.of(),
-                "Follow the events of this peer until Ctrl-C",
+                "Follows the events of this peer until Ctrl-C",
                 """
                 Prints a line for each pin and unpin in the shared pin set, each status change on this peer, each alert, and \
                 each event that a bundle publishes. A terminal shows sentences, and also the peers that connect and disconnect. \

@@ -29,7 +29,7 @@ final class MemberCommand {
         return new Command<>(
                 "peers add",
                 List.of(Argument.one("peer", Source.PEER)),
-                "Add a peer to the cluster",
+                "Adds a peer to the cluster",
                 "The peer is given by its ID and must already be reachable from this peer.",
                 List.of(Example.of("{} 12D3KooW…", "adds a peer to the cluster")),
                 List.of(Encoding.option()),
