@@ -103,7 +103,10 @@ public final class Invitations implements EndpointProvider {
                                 .example("{}", "prints an invitation that is valid for a day")
                                 .example("{} --expire-in 30m", "prints one for half an hour")
                                 .describedAs(
-                                        "On the new machine, run \"ipfs-cluster-service init --join INVITATION\" and then \"ipfs-cluster-service daemon\". Each machine needs its own invitation, and has to reach this peer.")
+                                        "On the new machine, run \"ipfs-cluster-service init --join INVITATION\" and then \"ipfs-cluster-service daemon\". Each machine needs its own invitation, and has to reach this peer."
+                                                + " Behind NAT or in a container, set cluster.announce_multiaddress first. The "
+                                                + "first peer that uses the invitation receives the cluster secret, so keep it "
+                                                + "private.")
                                 .shownAs("{invitation}"))
                         .jsonOf((self, call) -> self.create(call.text(EXPIRE_IN))),
                 Endpoint.get("InvitationList", "/invitations", "Lists the open invitations of this peer")

@@ -159,12 +159,12 @@ class CrdtRunbooksTest {
         NodeContent garbage = NodeContent.add(a, "garbage");
         garbage.awaitOn(peers);
 
-        runbook.with("CID", garbage.cid()).run("operate/disk-space.md", "Garbage collection");
+        runbook.with("CID", garbage.cid()).run("operate/space.md", "Garbage collection");
 
         for (TestPeer peer : peers) {
             assertThat(garbage.isStoredOn(peer)).as(peer.name()).isFalse();
         }
-        assertThat(runbook.run("operate/disk-space.md", "Compaction of the CRDT history"))
+        assertThat(runbook.run("operate/space.md", "Compaction of the CRDT history"))
                 .allSatisfy(output -> assertThat(output).hasLineCount(peers.size()));
         hello.awaitOn(peers);
     }
@@ -174,7 +174,7 @@ class CrdtRunbooksTest {
     void theClusterIsRebuiltFromThePinSetOfOnePeer() throws IOException {
         peers.forEach(peer -> assertThat(peer.stop()).isZero());
 
-        runbook.run("operate/disaster-recovery.md", "Rebuild the cluster from one pin set");
+        runbook.run("operate/recovery.md", "Rebuild the cluster from one pin set");
 
         hello.awaitOn(peers);
         NodeContent.add(c, "added after the rebuild").awaitOn(peers);
@@ -184,7 +184,7 @@ class CrdtRunbooksTest {
     @Order(7)
     void aPeerIsAddedAndItsOnlyCopyMovesToAnotherWhenItIsRemoved() throws Exception {
         Runbook withNewPeer = new Runbook(List.of(a, added)).with("SECRET", secret);
-        withNewPeer.run("operate/membership.md", "Add a peer");
+        withNewPeer.run("operate/peers-and-disks.md", "Add a peer");
         hello.awaitOn(List.of(added));
         await("the new peer can be allocated pins", () -> {
             String tags = a.get("/monitor/metrics/tag:group").body();
@@ -197,9 +197,9 @@ class CrdtRunbooksTest {
                 "A's peerstore has the peer",
                 () -> Files.readString(a.folder().resolve("peerstore")).contains(added.id()) ? "" : "not yet");
 
-        ManualSection remove = ManualSection.of("operate/membership.md", "Remove a peer");
+        ManualSection remove = ManualSection.of("operate/peers-and-disks.md", "Remove a peer");
         Program.Result removal = withNewPeer
-                .attempt(remove.block(0).replaceFirst("\\bC\\b", added.name()))
+                .attempt(remove.block(0).replace("C_ID", added.name()))
                 .get(0);
 
         removal.expectSuccess();

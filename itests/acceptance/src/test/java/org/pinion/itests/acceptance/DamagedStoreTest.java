@@ -65,7 +65,8 @@ class DamagedStoreTest {
 
             Files.delete(store.resolve("CURRENT"));
             assertRefusedUntouched(peer, store, "CURRENT is missing");
-            assertThat(runbook.run("operate/disk-faults.md", "Salvage").get(0))
+            assertThat(runbook.run("operate/recovery.md", "The datastore is damaged")
+                            .get(0))
                     .contains("CURRENT names MANIFEST-", "datastore: fine");
 
             Path away = Files.move(store.resolve("packs"), folder.resolve("away"));
@@ -77,7 +78,7 @@ class DamagedStoreTest {
             text.awaitOn(List.of(peer));
             add(peer, 2, 12 << 20);
             peer.stop();
-            assertThat(runbook.run("operate/disk-faults.md", "Verify a stopped peer")
+            assertThat(runbook.run("operate/recovery.md", "Verify a stopped peer")
                             .get(0))
                     .contains("datastore: fine");
             assertThat(DiskFaults.fingerprint(store.resolve("packs")).keySet())

@@ -51,7 +51,7 @@ class RaftRunbooksTest {
         peers = List.of(a, b, c);
         runbook = new Runbook(peers).with("SECRET", TestCluster.SECRET);
 
-        List<String> outputs = runbook.run("operate/membership.md", "Create a Raft cluster");
+        List<String> outputs = runbook.run("operate/peers-and-disks.md", "Create a Raft cluster");
 
         assertThat(outputs.get(outputs.size() - 1)).contains(a.id(), b.id(), c.id());
         first = NodeContent.add(b, "added to the new cluster");
@@ -85,7 +85,7 @@ class RaftRunbooksTest {
         assertThat(a.ctl("health", "raft").out()).contains(a.id());
         assertThat(a.stop()).isZero();
 
-        runbook.run("operate/disaster-recovery.md", "Raft: the quorum is lost for good");
+        runbook.run("operate/recovery.md", "Raft: the quorum is lost for good");
 
         first.awaitOn(peers);
         NodeContent.add(b, "added with a new quorum").awaitOn(peers);

@@ -64,13 +64,13 @@ class RaftTest {
             awaitPinned(c, second, 2);
             // the others still take it for a member that has what it once acknowledged
             remove(a.folder().resolve("raft"));
-            new Runbook(List.of(b, a)).run("operate/disaster-recovery.md", "Raft: one member has lost its data");
+            new Runbook(List.of(b, a)).run("operate/recovery.md", "The datastore is gone");
             awaitPinned(a, second, 3);
             new NodeContent(second, "after the leader was lost").awaitOn(List.of(a));
             awaitMembers(a, 3);
 
-            ManualSection removal = ManualSection.of("operate/membership.md", "Remove a peer");
-            new Runbook(List.of(b, c)).run(removal.block(0).replace("rm C ", "rm C_ID "));
+            ManualSection removal = ManualSection.of("operate/peers-and-disks.md", "Remove a peer");
+            new Runbook(List.of(b, c)).run(removal.block(0));
             assertThat(c.awaitEnd()).isZero();
             assertThat(c.folder().resolve("raft")).doesNotExist();
             assertThat(c.folder().resolve("raft.old.0/pins")).exists();

@@ -131,7 +131,7 @@ class ReplacedPinsetTest {
 
     private void recoverFromDisaster() throws Exception {
         stopBoth();
-        new Runbook(both()).run("operate/disaster-recovery.md", "Rebuild the cluster from one pin set");
+        new Runbook(both()).run("operate/recovery.md", "Rebuild the cluster from one pin set");
         assertBothHaveTheirPinsAndContent();
     }
 

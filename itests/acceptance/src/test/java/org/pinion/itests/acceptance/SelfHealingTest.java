@@ -27,10 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Five peers of uneven sizes go through the runbooks of docs/operate/self-healing.md, and every byte is read back. */
+/** Five peers of uneven sizes go through the runbooks for peers and recovery, and every byte is read back. */
 @Extended
 class SelfHealingTest {
-    private static final String PAGE = "operate/self-healing.md";
+    private static final String PEERS = "operate/peers-and-disks.md";
+    private static final String RECOVERY = "operate/recovery.md";
     private static final List<Integer> MEGABYTES = List.of(100, 150, 200, 100, 150, 300, 200);
     private static final int COPIES = 2;
 
@@ -77,13 +78,14 @@ class SelfHealingTest {
         lost.kill();
         cluster.discard(lost);
         contents.forEach(cluster::awaitReplicated);
-        assertThat(run("A peer is lost", cluster, lost).get(1)).contains("safe to remove");
+        assertThat(run(RECOVERY, "A peer is lost", cluster, lost).get(1)).contains("safe to remove");
     }
 
     private void addTwoPeersAndRebalance(ContentCluster cluster) throws Exception {
         TestPeer large = cluster.join();
         TestPeer small = cluster.join();
-        run("Fill a new peer", cluster, large);
+        run(PEERS, "Fill a new peer", cluster, large);
+        cluster.peer(0).ctl("usage", "ls").expectSuccess();
         contents.forEach(cluster::awaitReplicated);
 
         assertThat(pinnedBytes(small)).isPositive().isLessThan(pinnedBytes(large));
@@ -106,7 +108,7 @@ class SelfHealingTest {
     private void drainPeer(ContentCluster cluster) throws Exception {
         TestPeer leaving = cluster.peer(1);
         assertThat(pinnedBytes(leaving)).isPositive();
-        assertThat(run("Take a peer out", cluster, leaving).get(0)).contains("safe to remove");
+        assertThat(run(PEERS, "Take a peer out", cluster, leaving).get(0)).contains("safe to remove");
         leaving.kill();
         cluster.discard(leaving);
         for (Content content : contents) {
@@ -122,7 +124,7 @@ class SelfHealingTest {
         assertThat(ContentCluster.flipBit(victim, large, 11_000_000))
                 .anyMatch(file -> file.toString().contains("/packs/"));
 
-        run("Check the disks", cluster, victim);
+        run(RECOVERY, "Check the disks", cluster, victim);
 
         cluster.await("the scrub has repaired the block", () -> {
             JsonNode status = ContentCluster.scrubStatus(victim);
@@ -141,7 +143,8 @@ class SelfHealingTest {
             return new ObjectMapper().readTree(trash).at("/pins/0/holders").size() == COPIES ? "" : trash;
         });
 
-        assertThat(run("Undo an unpin", cluster, first).get(0)).contains(content.cid());
+        assertThat(run(RECOVERY, "Pins were removed by mistake", cluster, first).get(0))
+                .contains(content.cid());
 
         cluster.awaitReplicated(content);
         JsonNode after = ContentCluster.pin(first, content);
@@ -150,9 +153,9 @@ class SelfHealingTest {
         }
     }
 
-    private List<String> run(String heading, ContentCluster cluster, TestPeer subject) {
+    private List<String> run(String page, String heading, ContentCluster cluster, TestPeer subject) {
         return new Runbook(List.of(cluster.peer(0), subject))
                 .with("CID", contents.get(0).cid())
-                .run(PAGE, heading);
+                .run(page, heading);
     }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The life of a disk in a running peer. */
@@ -112,6 +113,20 @@ class SeveralDisksTest {
         for (Content content : List.of(shared, single, later)) {
             assertThat(cluster.hasCopy(peer, content)).isTrue();
         }
+        replaceDeadDisk(second, shared);
+    }
+
+    private void replaceDeadDisk(Path disk, Content replicated) throws Exception {
+        Files.move(disk, folder.resolve("dead"));
+        awaitState(disk, "failed");
+        Files.createDirectory(disk);
+
+        String commands =
+                ManualSection.of("operate/recovery.md", "A disk has failed").block(0);
+        new Runbook(List.of(peer)).run(commands.replace("/mnt/a", disk.toString()));
+
+        awaitState(disk, "active");
+        cluster.await("the copy is fetched again", () -> cluster.hasCopy(peer, replicated) ? "" : "not yet");
     }
 
     private void wrongInputIsRefused(Path disk) throws Exception {

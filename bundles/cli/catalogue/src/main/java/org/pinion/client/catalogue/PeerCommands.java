@@ -69,7 +69,8 @@ final class PeerCommands {
                         """
                         A peer that is running is drained first: its pins are moved to other peers, and the command waits \
                         until they are pinned there. If they cannot be, it fails with the number of pins at risk. A peer that \
-                        is unreachable is removed at once, and the pins left with too few copies are counted.
+                        is unreachable is removed at once, and the pins left with too few copies are counted. The command \
+                        also fails while moves are paused or outside their hours; running it again continues the drain.
 
                         Under raft the peer then leaves the cluster and its daemon stops. Under crdt all peers forget and \
                         distrust it, and you stop its daemon. A peer of IPFS Cluster is only drained, and the command fails.

@@ -65,7 +65,7 @@ final class StateCommands {
                         that differ. With --replace, pins that are not in the file are removed. Each pin keeps its \
                         allocations, unless too few of those peers are members.
                         The whole file is validated first: if a line is not a pin, that line is reported and nothing \
-                        changes. Pinion peers only.
+                        changes. The file may be compressed with gzip. Pinion peers only.
                         """,
                         List.of(
                                 Example.of(

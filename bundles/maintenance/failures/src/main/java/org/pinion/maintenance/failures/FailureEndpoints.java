@@ -74,7 +74,12 @@ final class FailureEndpoints implements EndpointProvider {
                                 .alias("failed")
                                 .example("{}", "lists the failed pins with their reasons")
                                 .example("{} --reason deadline", "lists those that are no longer retried")
-                                .describedAs("With --enc text, it also shows the peers and the last error of each pin.")
+                                .describedAs(
+                                        "With --enc text, it also shows the peers and the last error of each pin. The "
+                                                + "reason not-found means that no reachable node supplied a block, blocked that a"
+                                                + " denylist refuses the content, and lost that the node no longer has its pin. "
+                                                + "Pins are not retried after too-large, unknown-codec or deadline, nor on the "
+                                                + "embedded node after malformed-block.")
                                 .terminalColumn("CID", "cid")
                                 .terminalColumn("NAME", "name")
                                 .terminalColumn("REASON", "reason")
@@ -110,6 +115,10 @@ final class FailureEndpoints implements EndpointProvider {
                                 .alias("failed drop")
                                 .example("{} photos", "unpins the failed pin named photos")
                                 .example("{} --reason deadline", "unpins those that are no longer retried")
+                                .describedAs(
+                                        "A pin is refused if a peer has a complete or a damaged copy, or cannot be "
+                                                + "asked. A pin that has not failed is refused even with --force. For a shard, "
+                                                + "unpin its sharded pin with \"pin rm\".")
                                 .shownAs("{message}"))
                         .jsonOf(FailureEndpoints::drop));
     }

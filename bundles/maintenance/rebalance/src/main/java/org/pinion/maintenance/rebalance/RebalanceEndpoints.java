@@ -73,7 +73,12 @@ final class RebalanceEndpoints implements AutoCloseable {
                         .command(command("rebalance start")
                                 .alias("rebalance")
                                 .example("{} --plan", "shows what would move")
-                                .example("{} --wait", "moves the copies, for example after a peer has joined"))
+                                .example("{} --wait", "moves the copies, for example after a peer has joined")
+                                .describedAs(
+                                        "A rebalance survives restarts, and can differ from an earlier --plan. Pins "
+                                                + "that are allocated everywhere, have no known size or wait for repair stay "
+                                                + "where they are. A pin that was placed with --allocations can move; a placement"
+                                                + " rule prevents that."))
                         .jsonOf(RebalanceEndpoints::start),
                 Endpoint.get("RebalancePlan", "/rebalance/plan", "Shows what a rebalance would move")
                         .tag("maintenance")
@@ -85,7 +90,11 @@ final class RebalanceEndpoints implements AutoCloseable {
                         .tag("maintenance")
                         .permission(Permission.READ)
                         .response(Documents.json(RebalanceStatus.class))
-                        .command(command("rebalance status").example("{}", "shows how much is left to move"))
+                        .command(command("rebalance status")
+                                .example("{}", "shows how much is left to move")
+                                .describedAs("A held rebalance resumes by itself. An incomplete one has ended at an "
+                                        + "obstacle: remove the cause and start it again, or dismiss it with \"rebalance "
+                                        + "stop\"."))
                         .jsonOf((self, call) -> self.documents.status(self.service.status())),
                 Endpoint.get(
                                 "WaitForRebalance",
@@ -100,7 +109,10 @@ final class RebalanceEndpoints implements AutoCloseable {
                 Endpoint.delete("StopRebalance", "/rebalance", "Stops the rebalance; moves in flight are completed")
                         .tag("maintenance")
                         .response(Documents.json(RebalanceStatus.class))
-                        .command(command("rebalance stop").example("{}", "starts no more moves"))
+                        .command(command("rebalance stop")
+                                .example("{}", "starts no more moves")
+                                .describedAs(
+                                        "With maintenance.rebalance.automatic, a later check can start another one."))
                         .jsonOf((self, call) -> self.documents.status(self.service.stop())));
     }
 

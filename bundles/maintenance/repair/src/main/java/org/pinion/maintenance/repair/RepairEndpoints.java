@@ -47,6 +47,9 @@ final class RepairEndpoints {
                         .response(Documents.json(RepairStatus.class))
                         .command(EndpointCommand.of("repair status")
                                 .example("{}", "shows whether copies are being replaced")
+                                .describedAs("One peer at a time, the controller, carries out repairs, drains and "
+                                        + "rebalances. A move drops its source only after the target has pinned. The pins"
+                                        + " with the fewest copies go first.")
                                 .shownAs("{message}"))
                         .jsonOf((commands, call) -> commands.status()),
                 Endpoint.post("RepairPause", "/repair/pause", "Starts no more repairs, drains or rebalance moves")
@@ -69,6 +72,10 @@ final class RepairEndpoints {
                         .response(Documents.lines(PeerState.class))
                         .command(EndpointCommand.of("peers states")
                                 .example("{}", "shows whether a peer is safe to remove")
+                                .describedAs(
+                                        "A peer is safe to remove when no pin is allocated to it, its former pins have "
+                                                + "their minimum of complete copies elsewhere, and each pin that is allocated "
+                                                + "everywhere has a copy on a peer that stays. Its trash is not moved.")
                                 .column("NAME", "name")
                                 .column("ID", "peer")
                                 .column("STATE", "state")

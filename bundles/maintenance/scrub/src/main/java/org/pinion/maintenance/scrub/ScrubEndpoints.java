@@ -82,6 +82,10 @@ final class ScrubEndpoints implements EndpointProvider {
                         .parameters(PEER)
                         .command(EndpointCommand.of("scrub start", "peer")
                                 .example("{} peer1", "verifies the blocks of peer1 now")
+                                .describedAs(
+                                        "It also retries unrepaired blocks at once. Recently used blocks may be read "
+                                                + "from the operating system's page cache, which hides damage on the disk until a"
+                                                + " later scrub.")
                                 .shownAs("{message}"))
                         .response(Documents.lines(ScrubStatus.class))
                         .jsonOf((self, call) -> self.control(call, "start")),
@@ -98,6 +102,7 @@ final class ScrubEndpoints implements EndpointProvider {
                         .parameters(Parameter.path("cid", ApiSchema.CID, "The CID or name of the pin"))
                         .command(EndpointCommand.of("scrub copies", "cid")
                                 .example("{} photos", "shows the copies of the pin named photos")
+                                .describedAs("For sharded content, give the CID of a shard.")
                                 .shownAs("{message}"))
                         .permission(Permission.READ)
                         .response(Documents.lines(ScrubbedCopy.class))

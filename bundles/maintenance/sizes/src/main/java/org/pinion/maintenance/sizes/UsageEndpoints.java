@@ -66,6 +66,11 @@ final class UsageEndpoints implements EndpointProvider {
                         .command(EndpointCommand.of("usage ls")
                                 .alias("usage")
                                 .example("{}", "shows how full each peer is")
+                                .describedAs(
+                                        "SIZE adds up the allocated pins, except the UNKNOWN ones, which have no size "
+                                                + "yet. USED is what the IPFS node stores, including garbage. RESERVED is "
+                                                + "allocated and has not arrived. AVAILABLE is left below the high-water mark. "
+                                                + "FILL% counts USED and RESERVED.")
                                 .column("PEER", "peername")
                                 .column("ONLINE", "online")
                                 .column("PINS", "pins")
@@ -81,7 +86,10 @@ final class UsageEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .response(Documents.json(TotalUsage.class))
                         .command(withSums(EndpointCommand.of("usage total")
-                                .example("{}", "shows the size of one copy and of all replicas")))
+                                .example("{}", "shows the size of one copy and of all replicas")
+                                .describedAs(
+                                        "The size of a pin is the sum of its distinct blocks. A block that two pins "
+                                                + "share counts in both.")))
                         .jsonOf((self, call) -> self.total()),
                 Endpoint.get(
                                 "UsageByMetadata",

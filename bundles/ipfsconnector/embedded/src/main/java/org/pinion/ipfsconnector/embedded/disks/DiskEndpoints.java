@@ -98,6 +98,9 @@ public final class DiskEndpoints implements EndpointProvider {
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("disks add", "folder")
                                 .example("{} --capacity 4TB /mnt/a", "stores up to 4 TB in a folder that exists")
+                                .describedAs(
+                                        "The change is saved in service.json. The first one also lists the datastore's "
+                                                + "own folder there; correct that item if you move the datastore.")
                                 .shownAs("{message}"))
                         .jsonOf((self, call) -> self.change(
                                 call, (changes, path) -> changes.add(path, call.text("capacity")) + self.limitNote())),
@@ -106,6 +109,8 @@ public final class DiskEndpoints implements EndpointProvider {
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("disks drain", "folder")
                                 .example("{} /mnt/a", "empties a disk before it is removed")
+                                .describedAs(
+                                        "Drain the datastore's own folder to keep only the index and the pin set in it.")
                                 .shownAs("{message}"))
                         .jsonOf((self, call) -> self.change(call, DiskChanges::drain)),
                 Endpoint.delete("DiskRemove", "/disks", "Removes a drained or failed disk from this peer")

@@ -65,6 +65,9 @@ public final class GcEndpoints implements EndpointProvider {
                 .response(Documents.array(PeerGcStatus.class))
                 .command(EndpointCommand.of("gc status")
                         .example("{}", "shows when each node last freed space")
+                        .describedAs("The state above_watermark means that pinned content alone is above the "
+                                + "watermark. A blocked node cannot tell what is garbage: follow the note, then "
+                                + "run \"ipfs gc\". Kubo is shown as unsupported.")
                         .column("PEER", "peername")
                         .column("STATE", "state")
                         .column("USED", "used_bytes:size")
