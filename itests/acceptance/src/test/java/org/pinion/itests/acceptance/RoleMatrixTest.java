@@ -254,7 +254,7 @@ class RoleMatrixTest {
                 String path = route.path().replace("{user}", route.role()).replaceAll("\\{[^}]+}", "nothing");
                 String required = switch (listedName(route)) {
                     case "POST /names/{name}/versions" -> "?cid=" + target;
-                    case "POST /tokens" -> "?role=read";
+                    case "POST /tokens" -> "?role=read&name=nothing";
                     case "POST /trash/restore" -> "?name=nothing";
                     default -> "";
                 };
