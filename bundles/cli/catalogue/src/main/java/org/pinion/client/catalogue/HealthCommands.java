@@ -102,7 +102,7 @@ final class HealthCommands {
                         "Lists the problems of all peers",
                         """
                         Each problem has a stable code, the affected peer, the time it began, and a next step. \
-                        docs/operate/troubleshooting.md lists all codes. The command succeeds even if there are \
+                        manual/reference/problems.html lists all codes. The command succeeds even if there are \
                         problems. Pinion peers only.
                         """,
                         List.of(Example.of("{}", "lists the problems of all peers, each with a next step")),
