@@ -76,6 +76,12 @@ final class DenylistEndpoints {
                                 given, Parameter.query("reason", ApiSchema.STRING, "A note that is kept with the rule"))
                         .response(message)
                         .command(EndpointCommand.of("denylist add", "rule")
+                                .describedAs("""
+                                        The name of a site stands for the CID of its live version. A rule for a CID blocks every path \
+                                        through it, but the blocks below it can still be requested by their own CIDs. A rule for a path or \
+                                        an /ipns/ name does not block the CID that it leads to, and does not stop bitswap.
+                                        Blocked content gets no new replica when a holder is lost. Followers do not receive these rules.
+                                        """)
                                 .alias("block add")
                                 .example("{} --reason phishing /ipns/bad.example.org", "blocks a site")
                                 .shownAs("{message}"))

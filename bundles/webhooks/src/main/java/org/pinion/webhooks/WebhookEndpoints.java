@@ -85,6 +85,10 @@ final class WebhookEndpoints {
                                         "An event to send; may be repeated, and all are sent by default"))
                         .response(Documents.json(NewWebhook.class))
                         .command(EndpointCommand.of("webhooks create", "name", "url")
+                                .describedAs("""
+                                        A cluster can have 16 webhooks. To change a URL or a secret without a gap, add a second webhook and \
+                                        then remove the first.
+                                        """)
                                 .alias("webhooks add")
                                 .example("{} ci https://ci.example.org/hooks/ipfs", "sends all events to that URL")
                                 .shownAs("{secret}"))
@@ -93,6 +97,10 @@ final class WebhookEndpoints {
                         .tag(TAG)
                         .response(Documents.lines(Webhook.class))
                         .command(EndpointCommand.of("webhooks ls")
+                                .describedAs("""
+                                        QUEUED counts the events that wait for delivery, WATCHED the new pins that still lack their copies, \
+                                        and DROPPED the events that were given up.
+                                        """)
                                 .example("{}", "shows whether events are waiting")
                                 .column("NAME", "name")
                                 .column("URL", "url")
@@ -158,6 +166,9 @@ final class WebhookEndpoints {
                                 "The most attempts to show"))
                 .response(Documents.lines(WebhookDelivery.class))
                 .command(EndpointCommand.of("webhooks deliveries", "name")
+                        .describedAs("""
+                                Each peer remembers 200 successful and 200 failed attempts until it restarts.
+                                """)
                         .example("{} --failed ci", "shows why deliveries to ci failed")
                         .column("TIME", "time")
                         .column("WEBHOOK", "webhook")

@@ -18,6 +18,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,7 +71,13 @@ class LivePagesTest {
     @Test
     void theExamplesOfLiveConfigurationDoWhatThePageSays() throws Exception {
         Map<String, String> environment = Map.of("HOME", home.toString(), "PID", Long.toString(peer.pid()));
-        for (PageExample example : PageExample.of("operate/live-configuration.md")) {
+        List<PageExample> examples = new ArrayList<>();
+        for (String heading : List.of("Change one peer", "Switch an API on or off", "Edit service.json")) {
+            examples.addAll(PageExample.of("operate/settings.md", heading));
+        }
+        examples.addAll(PageExample.of("operate/monitoring.md", "Logs"));
+        examples.addAll(PageExample.of("../bundles/config/live-changes.md"));
+        for (PageExample example : examples) {
             if (example.prompt().equals(PageExample.BASH)) {
                 example.runInBash(environment, home);
             } else {

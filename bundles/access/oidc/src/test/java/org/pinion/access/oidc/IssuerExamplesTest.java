@@ -70,7 +70,12 @@ final class IssuerExamplesTest {
     }
 
     private static String example(String heading) {
-        return ManualSection.of("use/oidc.md", heading).block(0);
+        ManualSection section = switch (heading) {
+            case "Keycloak" -> ManualSection.of("use/users.md", "OpenID Connect");
+            case "GitHub Actions" -> ManualSection.of("use/publishing.md", heading);
+            default -> ManualSection.of("use/users.md", heading);
+        };
+        return section.block(0);
     }
 
     private static String example(String heading, TestIssuer at) {

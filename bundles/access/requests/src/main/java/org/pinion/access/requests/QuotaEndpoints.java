@@ -107,6 +107,12 @@ final class QuotaEndpoints implements EndpointProvider {
                                 limit("unfinished", "The number of the user's pins without a complete copy"))
                         .response(Documents.json(QUOTA))
                         .command(EndpointCommand.of("quotas set", "user")
+                                .describedAs("""
+                                        The user * stands for the default. A limit that is left out keeps its value. Content that several \
+                                        pins or versions share counts in full for each.
+                                        An add needs room for all its bytes and one more pin. A pin by CID is accepted while one byte is \
+                                        free, and fails later if it is too large; it then counts as a pin until the user unpins it.
+                                        """)
                                 .alias("quota set")
                                 .example("{} --bytes 50GB --pins 10000 alice", "limits alice")
                                 .example("{} --bytes 10GB '*'", "sets the default for all users")

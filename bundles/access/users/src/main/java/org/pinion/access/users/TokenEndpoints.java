@@ -147,6 +147,10 @@ users with the role own create tokens too, which permit no more than the one in 
                                 Parameter.query("all", ApiSchema.BOOLEAN, "Includes revoked tokens"))
                         .response(Documents.lines(UserToken.class))
                         .command(EndpointCommand.of("tokens ls")
+                                .describedAs("""
+                                        The last use is that on any peer, and is updated at most once an hour. Users other than \
+                                        administrators see those of their tokens that permit no more than the one in use.
+                                        """)
                                 .example("{} --user alice", "lists the tokens of alice")
                                 .column("USER", "user")
                                 .column("NAME", "name")
@@ -173,6 +177,10 @@ users with the role own create tokens too, which permit no more than the one in 
                                 Lockout.FORCE)
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("tokens rm", "name")
+                                .describedAs("""
+                                        Also ends the running requests of the token, and the tokens that its user created with it by \
+                                        self-service. Such a derived token, or one with the role read or add, can revoke only itself.
+                                        """)
                                 .alias("tokens revoke")
                                 .example("{} laptop", "revokes that token, and those that its user created with it")
                                 .shownAs("{message}"))

@@ -73,6 +73,12 @@ public final class FollowEndpoints implements EndpointProvider {
                         .parameters(NameRequests.POLICY)
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("follows add", "name")
+                                .describedAs("""
+                                        The name must resolve now. One peer looks it up when its TTL ends, at least every hour, and ignores \
+                                        older records. The oldest version is released only when the new one has its copies. If the name \
+                                        stops resolving or its content cannot be fetched, all versions stay, and the cluster reports \
+                                        follow-failing.
+                                        """)
                                 .alias("pin follow")
                                 .example(
                                         "{} --keep 2 /ipns/docs.example.org",

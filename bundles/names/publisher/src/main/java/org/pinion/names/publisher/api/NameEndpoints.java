@@ -147,6 +147,10 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                         .parameters(NameRequests.NAME)
                         .response(Documents.lines(org.pinion.json.model.names.NameVersion.class))
                         .command(EndpointCommand.of("names history", "name")
+                                .describedAs("""
+                                        Shows the last 100 versions, and the failed publishes of the last week. Each switch, including a \
+                                        rollback, gets the next number.
+                                        """)
                                 .alias("name history")
                                 .example("{} blog", "shows who published which version")
                                 .column("TIME", "time")
@@ -208,6 +212,10 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                         .parameters(NameRequests.NAME)
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("names rm", "name")
+                                .describedAs("""
+                                        Publishing again gives the same address. Other nodes resolve the last record until it expires. The \
+                                        versions are unpinned unless they have another owner; to keep one, run "pin add CID" first.
+                                        """)
                                 .alias("name rm")
                                 .example("{} blog", "takes the site offline")
                                 .shownAs("{message}"))
