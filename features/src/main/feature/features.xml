@@ -391,7 +391,7 @@
     <bundle start-level="70">mvn:org.pinion/org.pinion.names.resolver/${project.version}</bundle>
   </feature>
   <feature name="pinion-names-publisher" description="The names that the cluster publishes and follows" version="${project.version}">
-    <details>Also uses, if installed: pinion-access-users, pinion-api-gateway, pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-access-users, pinion-api-gateway, pinion-maintenance-placement, pinion-maintenance-sizes</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
     <feature>pinion-names-resolver</feature>

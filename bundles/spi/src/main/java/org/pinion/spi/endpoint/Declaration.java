@@ -16,9 +16,9 @@ package org.pinion.spi.endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.http.Exchange;
 
 /**
@@ -36,10 +36,8 @@ import org.pinion.spi.http.Exchange;
  *
  * @param <T> the class that handles the requests
  */
-public final class Declaration<T> {
-    private final Endpoint.Builder builder;
-    private final BiFunction<T, Endpoint.Builder, Endpoint> completion;
-
+@ProviderType
+public interface Declaration<T> {
     /**
      * A {@link JsonHandler} that is a method of {@code T}.
      *
@@ -47,7 +45,7 @@ public final class Declaration<T> {
      */
     @ConsumerType
     @FunctionalInterface
-    public interface JsonMethod<T> {
+    interface JsonMethod<T> {
         /** See {@link JsonHandler#respond}. */
         @Nullable
         Object respond(T instance, EndpointCall call) throws Exception;
@@ -60,25 +58,27 @@ public final class Declaration<T> {
      */
     @ConsumerType
     @FunctionalInterface
-    public interface RawMethod<T> {
+    interface RawMethod<T> {
         /** See {@link org.pinion.spi.http.Route.Handler#handle}. */
         CompletionStage<Void> handle(T instance, Exchange exchange) throws Exception;
     }
 
-    Declaration(Endpoint.Builder builder, BiFunction<T, Endpoint.Builder, Endpoint> completion) {
-        this.builder = builder.copy();
-        this.completion = completion;
-    }
+    /**
+     * The endpoint that an instance serves.
+     *
+     * @throws IllegalArgumentException if the declaration contradicts itself
+     */
+    Endpoint boundTo(T instance);
 
     /**
      * The endpoints that an instance serves, in the order of their declarations.
      *
      * @throws IllegalArgumentException if a declaration contradicts itself
      */
-    public static <T> List<Endpoint> bind(List<Declaration<T>> declarations, T instance) {
+    static <T> List<Endpoint> bind(List<Declaration<T>> declarations, T instance) {
         List<Endpoint> endpoints = new ArrayList<>();
         for (Declaration<T> declaration : declarations) {
-            endpoints.add(declaration.completion.apply(instance, declaration.builder.copy()));
+            endpoints.add(declaration.boundTo(instance));
         }
         return List.copyOf(endpoints);
     }
@@ -88,9 +88,5 @@ public final class Declaration<T> {
      *
      * @throws IllegalArgumentException if the declaration contradicts itself
      */
-    public Endpoint unbound() {
-        return builder.json(call -> {
-            throw new IllegalStateException("this endpoint has no instance; serve the result of Declaration.bind");
-        });
-    }
+    Endpoint unbound();
 }

@@ -389,10 +389,24 @@ public final class Endpoint {
          * {@link Declaration#unbound} lacks what these steps declare.
          */
         public <T> Declaration<T> completedBy(BiFunction<T, Builder, Endpoint> completion) {
-            return new Declaration<>(this, completion);
+            Builder declared = copy();
+            return new Declaration<>() {
+                @Override
+                public Endpoint boundTo(T instance) {
+                    return completion.apply(instance, declared.copy());
+                }
+
+                @Override
+                public Endpoint unbound() {
+                    return declared.json(call -> {
+                        throw new IllegalStateException(
+                                "this endpoint has no instance; serve the result of Declaration.bind");
+                    });
+                }
+            };
         }
 
-        Builder copy() {
+        private Builder copy() {
             Builder copy = new Builder(method, name, path, summary).parameters(parameters);
             copy.tag = tag;
             copy.permission = permission;

@@ -36,7 +36,7 @@ class CodeRulesTest {
 
     /** Classes of commands that only one program has; what both have stands in the catalogue once. */
     private static final String OWN_COMMANDS =
-            "(Commands|Completion|ConfigCommands|ContextCommands|EventsCommand|MemberCommand)";
+            "(Commands|CommandTable|Completion|ConfigCommands|ContextCommands|EventsCommand|MemberCommand)";
 
     private final JavaClasses code = Bundles.code();
 

@@ -27,6 +27,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.pinion.common.features.FeatureCatalog;
 import org.pinion.itests.architecture.Bundles.Row;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
@@ -143,8 +144,14 @@ class ComponentsTest {
         String pid = component.xml().getAttribute("configuration-pid");
         if ("require".equals(component.xml().getAttribute("configuration-policy"))) {
             // Without that attribute, the PID is the name of the component.
-            assertThat(pid.isEmpty() ? component.xml().getAttribute("name") : pid)
-                    .isEqualTo(component.row().rootPackage());
+            String name = pid.isEmpty() ? component.xml().getAttribute("name") : pid;
+            String bundle = component.row().rootPackage();
+            if (!name.equals(bundle)) {
+                assertThat(FeatureCatalog.ofBundle(name))
+                        .as("a further section of %s has to lead to its feature", bundle)
+                        .isPresent()
+                        .isEqualTo(FeatureCatalog.ofBundle(bundle));
+            }
         }
     }
 
