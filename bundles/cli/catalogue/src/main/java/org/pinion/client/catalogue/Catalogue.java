@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands that every program has. Any thread. */
 public final class Catalogue {
-    private static final Set<String> GROUPS = Set.of("peers", "pin", "names", "name", "state", "import", "config", "health", "ipfs");
+    private static final Set<String> GROUPS =
+            Set.of("peers", "pin", "names", "name", "state", "import", "config", "health", "ipfs");
     /** First words, in the order of the help. */
     private static final List<String> FIRST = List.of(
             "id",

@@ -13,13 +13,13 @@
  */
 package org.pinion.client.catalogue;
 
-import java.io.InputStream;
-import java.util.function.BiConsumer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.json.JsonRows;
@@ -107,8 +107,16 @@ public record ContributedCommand(
                             new EndpointCommand.Column(JsonRows.text(column, "title"), JsonRows.text(column, "field")))
                     .toList();
             EndpointCommand form = new EndpointCommand(
-                    JsonRows.text(json, "words"), texts(json, "arguments"), columns, JsonRows.text(json, "template"), JsonRows.text(json, "description"),
- JsonRows.items(json, "examples").stream().map(example -> new EndpointCommand.Example(JsonRows.text(example, "line"), JsonRows.text(example, "remark"))).toList(), texts(json, "aliases"));
+                    JsonRows.text(json, "words"),
+                    texts(json, "arguments"),
+                    columns,
+                    JsonRows.text(json, "template"),
+                    JsonRows.text(json, "description"),
+                    JsonRows.items(json, "examples").stream()
+                            .map(example -> new EndpointCommand.Example(
+                                    JsonRows.text(example, "line"), JsonRows.text(example, "remark")))
+                            .toList(),
+                    texts(json, "aliases"));
             for (Object column : JsonRows.items(json, "terminal_columns")) {
                 form = form.terminalColumn(JsonRows.text(column, "title"), JsonRows.text(column, "field"));
             }

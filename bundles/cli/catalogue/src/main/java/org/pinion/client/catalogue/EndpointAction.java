@@ -13,7 +13,6 @@
  */
 package org.pinion.client.catalogue;
 
-import java.util.function.BiConsumer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.pinion.client.ApiException;
 import org.pinion.client.TerminalText;
@@ -45,8 +45,8 @@ final class EndpointAction implements Command.Action<ClientRun> {
     private final List<CommandParameter> options = new ArrayList<>();
 
     EndpointAction(ContributedCommand declared, BiConsumer<ClientRun, List<String>> beforeRequest) {
- this.declared = declared;
- this.beforeRequest = beforeRequest;
+        this.declared = declared;
+        this.beforeRequest = beforeRequest;
         Map<String, CommandParameter> byName = new LinkedHashMap<>();
         declared.parameters().forEach(parameter -> byName.put(parameter.name(), new CommandParameter(parameter)));
         for (String name : declared.form().arguments()) {
@@ -61,7 +61,10 @@ final class EndpointAction implements Command.Action<ClientRun> {
 
     Command<ClientRun> command() {
         StringBuilder about = new StringBuilder();
- declared.form().description().lines().forEach(line -> about.append(RowPrinter.line(line)).append('\n'));
+        declared.form()
+                .description()
+                .lines()
+                .forEach(line -> about.append(RowPrinter.line(line)).append('\n'));
         arguments.forEach(argument -> about.append(argument.name() + ": " + argument.description() + "\n"));
         about.append("Calls " + declared.method() + " " + declared.path() + ".");
         return new Command<>(
@@ -69,15 +72,26 @@ final class EndpointAction implements Command.Action<ClientRun> {
                 arguments.stream().map(CommandParameter::argument).toList(),
                 RowPrinter.line(declared.summary()),
                 about.toString(),
- declared.form().examples().stream().map(example -> Command.Example.of(RowPrinter.line(example.line()), RowPrinter.line(example.remark()))).toList(),
-                options.stream().map(CommandParameter::option).toList(), this, declared.form().aliases());
+                declared.form().examples().stream()
+                        .map(example ->
+                                Command.Example.of(RowPrinter.line(example.line()), RowPrinter.line(example.remark())))
+                        .toList(),
+                options.stream().map(CommandParameter::option).toList(),
+                this,
+                declared.form().aliases());
     }
 
     @Override
     public void run(ClientRun call) {
         Map<CommandParameter, List<String>> values = values(call);
         String target = target(call, values);
-        beforeRequest.accept(call, values.entrySet().stream().filter(given -> !given.getValue().isEmpty() && !given.getKey().declared().required()).map(given -> given.getKey().name()).toList());
+        beforeRequest.accept(
+                call,
+                values.entrySet().stream()
+                        .filter(given -> !given.getValue().isEmpty()
+                                && !given.getKey().declared().required())
+                        .map(given -> given.getKey().name())
+                        .toList());
         // Flushing before each read shows the rows of a slow stream as they arrive.
         try (JsonRows rows =
                 new JsonRows(request(call, target), !call.encoding().isJson(), MAX_ROW_BYTES, call.output()::flush)) {

@@ -15,10 +15,10 @@ package org.pinion.client.catalogue;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.List;
 import java.util.function.UnaryOperator;
 import org.pinion.client.command.HelpText;
 import org.pinion.client.command.Option;
@@ -67,7 +67,8 @@ public record HelpPage(HelpText form, UnaryOperator<String> spelling, boolean ou
     /** Names all these commands, in one section for each of the {@link Topics#tasks} and a last one for the others. */
     public String byTask(List<? extends Command<?>> commands) {
         Map<String, List<Command<?>>> groups = new LinkedHashMap<>();
-        commands.forEach(command -> groups.computeIfAbsent(command.group(), first -> new ArrayList<>()).add(command));
+        commands.forEach(command -> groups.computeIfAbsent(command.group(), first -> new ArrayList<>())
+                .add(command));
         List<Topics.Task> tasks = new ArrayList<>(Topics.tasks());
         tasks.add(new Topics.Task("Other", List.copyOf(groups.keySet())));
         StringBuilder out = new StringBuilder();
@@ -86,7 +87,10 @@ public record HelpPage(HelpText form, UnaryOperator<String> spelling, boolean ou
     }
 
     private static String describe(String first, List<Command<?>> members) {
-        List<String> verbs = members.stream().filter(command -> !command.path().equals(first)).map(Command::name).toList();
+        List<String> verbs = members.stream()
+                .filter(command -> !command.path().equals(first))
+                .map(Command::name)
+                .toList();
         return verbs.isEmpty() ? members.get(0).summary() : groupSummary(first) + ": " + String.join(", ", verbs);
     }
 
@@ -103,7 +107,9 @@ public record HelpPage(HelpText form, UnaryOperator<String> spelling, boolean ou
         StringBuilder out = new StringBuilder();
         for (Command<?> command : commands) {
             examples(command).stream().limit(maxEach).forEach(example -> {
-                out.append("   ").append(example.with(spelling.apply(command.path()))).append('\n');
+                out.append("   ")
+                        .append(example.with(spelling.apply(command.path())))
+                        .append('\n');
                 form.wrapped(out, "      " + example.remark(), 2 * MARGIN);
             });
         }

@@ -62,7 +62,8 @@ public final class ContentCheck {
     public void requireNotBlocked(String name, Cid root) {
         if (denylist.blocks(root) || denylist.blocks(IpfsPath.parse("/ipfs/" + root))) {
             throw new HttpStatusException(
-                    410, root + " " + Denylist.REFUSAL + "; choose another version from \"names history " + name + "\"");
+                    410,
+                    root + " " + Denylist.REFUSAL + "; choose another version from \"names history " + name + "\"");
         }
     }
 
