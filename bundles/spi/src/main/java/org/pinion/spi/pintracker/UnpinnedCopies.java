@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
 
 /** Implemented by a tracker that keeps the copies that {@link UnpinRetention} retains. Their status is {@code unpinned}. */
 @ConsumerType
@@ -31,4 +32,12 @@ public interface UnpinnedCopies {
      * @return the number of copies that were unpinned, once the IPFS node has answered for all; fails if an unpin failed
      */
     CompletionStage<Integer> release(List<Cid> cids);
+
+    /**
+     * Like {@link #release} for pins as they were before their removal. Their allocations let the tracker find the copies that it has
+     * forgotten because the pin set was replaced.
+     */
+    default CompletionStage<Integer> releasePins(List<Pin> removed) {
+        return release(removed.stream().map(Pin::cid).toList());
+    }
 }

@@ -26,6 +26,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
@@ -173,14 +174,16 @@ final class LocalTrash implements UnpinRetention, PinsetListener {
         return store;
     }
 
-    /** Deletes a batch of removals that could not become entries, and returns their CIDs. */
-    synchronized List<Cid> discardRemovals() {
-        List<Cid> cids = new ArrayList<>();
+    /** Deletes a batch of removals that could not become entries, and returns their pins. */
+    synchronized List<Pin> discardRemovals() {
+        List<Pin> pins = new ArrayList<>();
         if (changesMissed && state.get() instanceof RemovedPins journal) {
-            cids.addAll(journal.removedCids().take(BATCH));
+            List<Cid> cids = journal.removedCids().take(BATCH);
+            cids.forEach(cid -> pins.add(journal.removedPin(cid)
+                    .orElseGet(() -> Pin.of(cid, PinOptions.builder().build()))));
             store().discard(journal, cids);
         }
-        return cids;
+        return pins;
     }
 
     private static void scan(RemovedPins journal, Consumer<Set<Cid>> batches) {

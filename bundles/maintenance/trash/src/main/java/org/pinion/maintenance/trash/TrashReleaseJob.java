@@ -32,6 +32,7 @@ import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
@@ -88,8 +89,8 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
     private static final class Release {
         final Reason reason;
 
-        /** Removes the next entries and returns their CIDs; none at the end. */
-        final Supplier<List<Cid>> nextBatch;
+        /** Removes the next entries and returns their pins; none at the end. */
+        final Supplier<List<Pin>> nextBatch;
 
         final CompletableFuture<Released> done = new CompletableFuture<>();
         long entries;
@@ -98,7 +99,7 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
         @Nullable
         Throwable failure;
 
-        Release(Reason reason, Supplier<List<Cid>> nextBatch) {
+        Release(Reason reason, Supplier<List<Pin>> nextBatch) {
             this.reason = reason;
             this.nextBatch = nextBatch;
         }
@@ -148,14 +149,14 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
     CompletableFuture<Released> makeRoom(AtomicLong needed) {
         return start(Reason.SPACE, () -> {
             boolean complete = updated();
-            List<Cid> cids = removeOldest(entry -> {
+            List<Pin> pins = removeOldest(entry -> {
                 boolean wanted = needed.get() > 0;
                 if (wanted && !trash.isPinned(entry.cid())) {
                     needed.addAndGet(-copies.bytesHeld(entry));
                 }
                 return wanted;
             });
-            return cids.isEmpty() && needed.get() > 0 && !complete ? trash.discardRemovals() : cids;
+            return pins.isEmpty() && needed.get() > 0 && !complete ? trash.discardRemovals() : pins;
         });
     }
 
@@ -164,8 +165,8 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
         boolean complete = updated();
         long limit = trash.store().uptimeMillis();
         return start(Reason.EMPTIED, () -> {
-            List<Cid> cids = removeOldest(entry -> entry.uptimeMillis() <= limit);
-            return cids.isEmpty() && !complete ? trash.discardRemovals() : cids;
+            List<Pin> pins = removeOldest(entry -> entry.uptimeMillis() <= limit);
+            return pins.isEmpty() && !complete ? trash.discardRemovals() : pins;
         });
     }
 
@@ -194,12 +195,12 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
         }
     }
 
-    private List<Cid> removeOldest(Predicate<TrashEntry> wanted) {
+    private List<Pin> removeOldest(Predicate<TrashEntry> wanted) {
         TrashStore store = trash.store();
         return store.remove(store.oldest(LocalTrash.BATCH, wanted));
     }
 
-    private CompletableFuture<Released> start(Reason reason, Supplier<List<Cid>> nextBatch) {
+    private CompletableFuture<Released> start(Reason reason, Supplier<List<Pin>> nextBatch) {
         Release release = new Release(reason, nextBatch);
         if (!releases.offer(release) || closed) {
             release.done.completeExceptionally(
@@ -218,12 +219,12 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
         try {
             // Without a tracker the entries stay, because nothing would unpin their copies.
             PinTracker current = tracker.get();
-            List<Cid> cids = release.done.isDone() ? List.of() : release.nextBatch.get();
-            if (!cids.isEmpty()) {
-                release.entries += cids.size();
-                released.addAndGet(release.reason.ordinal(), cids.size());
+            List<Pin> pins = release.done.isDone() ? List.of() : release.nextBatch.get();
+            if (!pins.isEmpty()) {
+                release.entries += pins.size();
+                released.addAndGet(release.reason.ordinal(), pins.size());
                 CompletableFuture<Integer> unpinned = current instanceof UnpinnedCopies kept
-                        ? kept.release(cids).toCompletableFuture()
+                        ? kept.releasePins(pins).toCompletableFuture()
                         : CompletableFuture.completedFuture(0);
                 return ThreadClock.current()
                         .orTimeout(unpinned, BATCH_WAIT)
@@ -232,7 +233,7 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
                                     if (failure == null) {
                                         release.copies += count;
                                     } else {
-                                        batchFailed(run, release, cids.size(), failure);
+                                        batchFailed(run, release, pins.size(), failure);
                                     }
                                     return Next.NOW;
                                 },

@@ -256,14 +256,14 @@ final class TrashStore {
         return found;
     }
 
-    /** Deletes entries, except those that a later unpin has replaced since they were read. Returns the deleted CIDs. */
-    synchronized List<Cid> remove(List<TrashEntry> entries) {
+    /** Deletes entries, except those that a later unpin has replaced since they were read. Returns the pins of the deleted ones. */
+    synchronized List<Pin> remove(List<TrashEntry> entries) {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
-        List<Cid> removed = new ArrayList<>();
+        List<Pin> removed = new ArrayList<>();
         for (TrashEntry entry : entries) {
             if (entry.equals(get(entry.cid()))) {
                 stageRemoval(batch, entry);
-                removed.add(entry.cid());
+                removed.add(entry.pin());
             }
         }
         if (!removed.isEmpty()) {

@@ -29,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.Pin;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.ReclaimableContent;
@@ -39,6 +41,7 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.spi.state.UnpinHolds;
+import org.pinion.state.JsonOfflineState;
 
 /** When a peer's IPFS node keeps unpinned content, and when it stops doing so. */
 class LocalTrashTest {
@@ -74,6 +77,23 @@ class LocalTrashTest {
         time.advance(MINUTE.plusSeconds(1));
         assertThat(peer.held()).containsExactly(2);
         assertThat(peer.figure("pinion_trash_pins")).isOne();
+    }
+
+    @Test
+    void aCleanupOfThePinSetLeavesTheTrashToExpireAndTheNodesOwnPinsAlone() {
+        trash(1);
+        Pin elsewhere = TrackerFakes.on(2, TrackerFakes.OTHER);
+        peer.pin(elsewhere);
+        peer.unpin(elsewhere);
+        peer.world.ipfs.pin(elsewhere).join();
+        peer.stopTracker();
+        new JsonOfflineState().cleanPins(peer.world.store);
+        peer.startTracker();
+
+        time.advance(RETENTION.minus(MINUTE));
+        assertThat(peer.held()).containsExactly(1, 2);
+        time.advance(MINUTE.multipliedBy(2));
+        assertThat(peer.held()).containsExactly(2);
     }
 
     @Test

@@ -358,6 +358,15 @@ public abstract class AbstractTracker
     }
 
     @Override
+    public final CompletionStage<Integer> releasePins(List<Pin> removed) {
+        CompletableFuture<?> recorded = engine.unrecorded().record(removed);
+        // The copies that have rows are released even if the node cannot be asked about the others.
+        return recorded.handle((all, failure) -> removed.stream().map(Pin::cid).toList())
+                .thenCompose(this::release)
+                .thenCombine(recorded, (count, all) -> count);
+    }
+
+    @Override
     public final List<Figure> figures() {
         return engine.figures();
     }

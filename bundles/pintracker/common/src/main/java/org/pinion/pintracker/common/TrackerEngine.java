@@ -82,6 +82,7 @@ final class TrackerEngine {
     private final UnpinGate gate;
     private final NodePinWriter nodePins;
     private final CopyReleases releases;
+    private final UnrecordedCopies unrecorded;
     private final QueueRefill refill;
     private final UnfinishedPins unfinished;
     private volatile TrackerSettings settings;
@@ -166,6 +167,7 @@ final class TrackerEngine {
         nodePins = new NodePinWriter(
                 lane, rows, dependencies.follower ? new FollowerPins(dependencies.store, rows) : null);
         releases = new CopyReleases(operations, rows, this::unpinIfDue);
+        unrecorded = new UnrecordedCopies(lane, clock, dependencies);
         unpinning = new Unpinner(new Unpinner.Dependencies(
                 clock,
                 operations,
@@ -209,6 +211,10 @@ final class TrackerEngine {
     /** All operations, for reading. */
     OperationTable operations() {
         return operations;
+    }
+
+    UnrecordedCopies unrecorded() {
+        return unrecorded;
     }
 
     UnfinishedPins unfinished() {
