@@ -24,8 +24,12 @@ import org.pinion.ipld.multiformats.Multihash;
  * too large for one filter is collected in passes, each for a share of the hashes. Thread-safe.
  */
 public final class MarkFilter {
-    /** 32 MiB. */
+    /** 32 MiB, the limit in the default heap. */
     public static final long MAX_BITS = 1L << 28;
+
+    private static final long DEFAULT_HEAP_BYTES = 256L << 20;
+    /** 8 GiB, which one array can hold. */
+    private static final long LARGEST_BITS = 1L << 36;
 
     private static final long MIN_BITS = 1L << 20;
     /** With {@link #PROBES} probes, about one false positive in 600 million. */
@@ -43,10 +47,17 @@ public final class MarkFilter {
 
     /** Creates an empty filter for one pass, counted from 0, over the given number of blocks. */
     public MarkFilter(long blocks, long maxBits, int pass, int passes) {
-        long bits = Math.min(maxBits, Math.max(MIN_BITS, blocks * BEST_BITS_PER_BLOCK));
+        long wanted = Math.max(Math.min(MAX_BITS, blocks * BEST_BITS_PER_BLOCK), blocks * LEAST_BITS_PER_BLOCK);
+        long bits = Math.min(maxBits, Math.max(MIN_BITS, wanted));
         words = new AtomicLongArray((int) (bits / Long.SIZE));
         this.pass = pass;
         this.passes = passes;
+    }
+
+    /** The limit for a heap. Every pass walks all pins, so a filter may also take half of what the heap has beyond the default. */
+    public static long maxBits(long heapBytes) {
+        long extraBytes = Math.max(0, heapBytes - DEFAULT_HEAP_BYTES) / 2;
+        return MAX_BITS + Math.min(extraBytes, LARGEST_BITS / Byte.SIZE) * Byte.SIZE;
     }
 
     public static int passes(long blocks, long maxBits) {

@@ -163,7 +163,10 @@ final class GcRunner {
                 repo.blocks(),
                 repo.health(),
                 new NetworkReader(repo.blocks(), network, patience)::get,
-                new LiveBlockMarker.Limits(executors::nanoTime, settings.timeout(), MarkFilter.MAX_BITS));
+                new LiveBlockMarker.Limits(
+                        executors::nanoTime,
+                        settings.timeout(),
+                        MarkFilter.maxBits(Runtime.getRuntime().maxMemory())));
     }
 
     private void awaitTurn() {

@@ -204,4 +204,14 @@ class GarbageCollectorTest {
 
         assertThat(store.syncs).hasValue(before + 1);
     }
+
+    @Test
+    void fourBytesOfHeapForEachBlockLetALargeStoreBeCollectedInOnePass() {
+        long blocks = 400_000_000;
+        long defaultHeap = 256L << 20;
+
+        assertThat(MarkFilter.passes(blocks, MarkFilter.maxBits(defaultHeap))).isEqualTo(24);
+        assertThat(MarkFilter.passes(blocks, MarkFilter.maxBits(defaultHeap + 4 * blocks)))
+                .isOne();
+    }
 }
