@@ -178,7 +178,7 @@ public final class StatusDocuments {
         }
         String what = cluster.live().contains(peer) ? "its IPFS node is down" : "offline";
         if (!status.holders().contains(peer)) {
-            return what + "; no pins are allocated to it";
+            return what + "; it has no copies that another peer could take over";
         }
         if (!cluster.repairOn()) {
             return what + "; its copies are not replaced, because cluster.disable_repinning is set";
