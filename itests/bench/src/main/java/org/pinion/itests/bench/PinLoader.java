@@ -57,11 +57,16 @@ final class PinLoader {
     private final Path progress;
 
     PinLoader(ScaleCluster cluster, CostMeter meter, int first, int count) {
+        this(cluster, meter, first, count, cluster.peers().size());
+    }
+
+    /** Allocates only to the first {@code holders} peers. */
+    PinLoader(ScaleCluster cluster, CostMeter meter, int first, int count, int holders) {
         this.cluster = cluster;
         this.meter = meter;
         this.first = first;
         this.count = count;
-        peerIds = cluster.peers().stream().map(TestPeer::id).toList();
+        peerIds = cluster.peers().stream().limit(holders).map(TestPeer::id).toList();
         copies = Math.min(2, peerIds.size());
         progress = cluster.folder().resolve("loaded-from-" + first);
     }
@@ -95,6 +100,21 @@ final class PinLoader {
         readBack();
         cluster.stop();
         Files.writeString(progress, Integer.toString(count));
+    }
+
+    /** Stores the blocks at the first peer only, which must be stopped. */
+    void storeAtFirstPeer() throws IOException {
+        try (OpenDatastore store = PeerStore.openStore(cluster.peer(0))) {
+            Blockstore stored = PeerStore.blocks(store);
+            storeBlocks(0, stored, NumberedFiles.blocksByHash(first, count));
+            stored.sync();
+        }
+        Files.writeString(progress, "0");
+    }
+
+    /** Pins the files of {@link #storeAtFirstPeer} on the running peers, so that the other holder fetches them. */
+    void pin() throws IOException {
+        pinAll(IntStream.range(first, first + count).toArray());
     }
 
     private int loaded() throws IOException {

@@ -18,7 +18,7 @@ import java.util.List;
 
 /** {@code ./pinion bench scale [PART...]}: whether work grows with the size or the uptime of a cluster. See {@link ScaleOptions}. */
 final class ScaleBench {
-    private static final List<String> PARTS = List.of("growth", "large", "catalogue", "soak");
+    private static final List<String> PARTS = List.of("growth", "large", "catalogue", "moves", "soak");
 
     private ScaleBench() {}
 
@@ -33,6 +33,7 @@ final class ScaleBench {
                 case "growth" -> new GrowthBench(kept, table).run();
                 case "large" -> new LargePeerBench(kept, table).runWithPins();
                 case "catalogue" -> new LargePeerBench(kept, table).runWithCatalogue();
+                case "moves" -> new MoveCostBench(temporary.resolve("moves"), table).run();
                 default -> new SoakBench(temporary.resolve("soak"), table).run();
             }
             table.print(System.out);

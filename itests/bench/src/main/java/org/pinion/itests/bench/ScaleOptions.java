@@ -52,6 +52,9 @@ final class ScaleOptions {
     /** The number of starts whose median is compared with an empty peer's. */
     static final int STARTS = Integer.getInteger("scale.starts", 3);
 
+    /** The pins that each round of the part {@code moves} adds and moves. */
+    static final int MOVED_PINS = Integer.getInteger("scale.moves.pins", 10_000);
+
     static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("scale.soak.minutes", 60));
 
     /** The steps of {@link MixedLoad} in a second. */
