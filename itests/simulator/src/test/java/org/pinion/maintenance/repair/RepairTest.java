@@ -157,7 +157,14 @@ class RepairTest extends RepairFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"max.moves,5,5", "max.moves.per.peer,3,3", "max.bytes.in.flight,2500,2", "max.bytes.in.flight,10,1"})
+    @CsvSource({
+        "max.moves,5,5",
+        "max.moves.per.peer,3,3",
+        "small.pin.size,999,8",
+        "small.pin.size,1000,10",
+        "max.bytes.in.flight,2500,2",
+        "max.bytes.in.flight,10,1"
+    })
     void theLimitsOnMovesAndBytesHold(String key, String value, long fetches) {
         section.put(key, value);
         startWithoutGrace(3);

@@ -28,6 +28,7 @@ import org.pinion.spi.config.SectionValues;
  * @param replaceAboveMin whether they are replaced also for pins that keep their minimum without them
  * @param maxMoves the most moves in flight in the cluster
  * @param maxMovesPerPeer the most copies that one peer fetches for moves
+ * @param smallPinBytes the size up to which several pins count as one for that limit
  * @param maxBytesInFlight the most bytes of those copies in the cluster
  * @param stallTimeout how long a target may take, in addition to the time for the size of the copy
  * @param hours when moves may start, as {@code HH:MM-HH:MM} in UTC; empty for always
@@ -37,6 +38,7 @@ public record RepairSettings(
         boolean replaceAboveMin,
         int maxMoves,
         int maxMovesPerPeer,
+        long smallPinBytes,
         long maxBytesInFlight,
         Duration stallTimeout,
         String hours) {
@@ -48,6 +50,7 @@ public record RepairSettings(
                 values.flag("replace_above_min"),
                 values.count("max_moves"),
                 values.count("max_moves_per_peer"),
+                ByteSize.parse(values.text("small_pin_size")),
                 ByteSize.parse(values.text("max_bytes_in_flight")),
                 values.duration("stall_timeout"),
                 values.text("hours"));

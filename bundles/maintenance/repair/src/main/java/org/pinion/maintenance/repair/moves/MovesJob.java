@@ -48,6 +48,9 @@ public final class MovesJob {
     /** A target whose tracker keeps a move queued for this long is busy with other pins, which go first. */
     private static final Duration BUSY_AFTER = Duration.ofSeconds(1);
 
+    /** A round costs more than fetching a small pin, so this many of them share one place in the limit of a target. */
+    private static final int SMALL_PINS_PER_MOVE = 8;
+
     final RepairParts parts;
     private final Lane lane;
     final Supplier<RepairSettings> settings;
@@ -157,12 +160,12 @@ public final class MovesJob {
     /** The peers that may not be given another copy before one of theirs has arrived. */
     Set<PeerId> busyPeers() {
         long now = parts.executors.nanoTime();
-        int limit = settings.get().maxMovesPerPeer();
+        int limit = settings.get().maxMovesPerPeer() * SMALL_PINS_PER_MOVE;
         Map<PeerId, Integer> counts = new HashMap<>();
         Set<PeerId> busy = new HashSet<>();
         for (PinMove move : moves.values()) {
             for (PinMove.Fetch fetch : move.fetches()) {
-                if (counts.merge(fetch.peer, 1, Integer::sum) >= limit
+                if (counts.merge(fetch.peer, move.isSmall() ? 1 : SMALL_PINS_PER_MOVE, Integer::sum) >= limit
                         || (fetch.state == CopyState.QUEUED && now - fetch.sinceNanos > BUSY_AFTER.toNanos())) {
                     busy.add(fetch.peer);
                 }

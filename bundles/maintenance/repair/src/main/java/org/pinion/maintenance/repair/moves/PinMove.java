@@ -431,6 +431,11 @@ final class PinMove {
         return fetches.values();
     }
 
+    /** False while the size is unknown. */
+    boolean isSmall() {
+        return size > 0 && size <= moves.settings.get().smallPinBytes();
+    }
+
     long bytesInFlight() {
         return bytes * fetches.size();
     }
