@@ -39,6 +39,7 @@ import org.pinion.libp2p.api.Offenders;
 import org.pinion.libp2p.api.PubSub;
 import org.pinion.libp2p.api.PubSubMessage;
 import org.pinion.libp2p.api.Topic;
+import org.pinion.libp2p.api.TopicListener;
 import org.pinion.spi.Alert;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -49,6 +50,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.informer.InformerTrigger;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.monitor.Monitor;
@@ -77,6 +79,9 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
     private static final int MAX_QUEUED = 16;
     private static final Duration STOOD_STILL = Duration.ofSeconds(2);
 
+    /** Among more subscribers, enough periodic metrics arrive soon, and a round from each for every newcomer would be costly. */
+    private static final int MAX_PEERS_FOR_EARLY_METRICS = 8;
+
     private final Executors executors;
     private final SteadyClock clock;
     private final SenderClocks senders = new SenderClocks();
@@ -88,6 +93,7 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
     private volatile long nextCheckNanos;
     private final Parts parts;
     private final Part<PubSub> pubsub;
+    private final Part<InformerTrigger> informers;
     /** Takes metrics over a change of monitors. */
     private final Part<Datastore> datastore;
 
@@ -117,6 +123,7 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
         parts = new Parts(context);
         pubsub = parts.of(PubSub.class, "(pinion.host=cluster)");
         datastore = parts.of(Datastore.class);
+        informers = parts.of(InformerTrigger.class);
         pubsub.listen(this::look);
         datastore.listen(this::load);
         look();
@@ -168,11 +175,25 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
             if (now != null) {
                 Topic opened = now.join(TOPIC, MessageValidator.ACCEPT_ALL);
                 opened.subscribe(this::received);
+                opened.listen(new TopicListener() {
+                    @Override
+                    public void peerJoined(PeerId peer) {
+                        publishForNewSubscriber(opened);
+                    }
+                });
                 topic = opened;
                 joined = now;
             }
         }
         return topic;
+    }
+
+    /** A new subscriber has missed this peer's metrics, and cannot allocate to it without them. */
+    private void publishForNewSubscriber(Topic metrics) {
+        InformerTrigger trigger = informers.now();
+        if (trigger != null && metrics.peers().size() <= MAX_PEERS_FOR_EARLY_METRICS) {
+            trigger.measureSoon();
+        }
     }
 
     /** What a predecessor kept is taken over. */

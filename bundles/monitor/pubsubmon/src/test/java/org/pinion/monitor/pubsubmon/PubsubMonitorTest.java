@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multihash;
@@ -41,6 +42,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.informer.InformerTrigger;
 
 class PubsubMonitorTest {
     private static final PeerId SELF = peer(1);
@@ -60,6 +62,22 @@ class PubsubMonitorTest {
 
         assertThat(monitor.latest("ping")).containsExactly(metric.receivedAt(now()));
         assertThat(monitor.names()).containsExactly("ping");
+    }
+
+    @Test
+    void newSubscriberGetsMetricsAtOnceUnlessTheClusterIsLarge() {
+        AtomicInteger rounds = new AtomicInteger();
+        services.put(InformerTrigger.class, rounds::incrementAndGet);
+        join(topic.pubsub());
+        assertThat(rounds).hasValue(0);
+
+        topic.addPeer(OTHER);
+        assertThat(rounds).hasValue(1);
+
+        for (int number = 3; number < 30; number++) {
+            topic.addPeer(peer(number));
+        }
+        assertThat(rounds).hasValue(8);
     }
 
     @Test
@@ -199,6 +217,8 @@ class PubsubMonitorTest {
 
     /** Gives every message straight back to the subscribers. */
     private static final class FakeTopic implements Topic {
+        final List<TopicListener> listeners = new ArrayList<>();
+        final List<PeerId> peers = new ArrayList<>();
         private final List<byte[]> sent = new ArrayList<>();
         private final List<Consumer<PubSubMessage>> subscribers = new ArrayList<>();
         private boolean closed;
@@ -241,12 +261,18 @@ class PubsubMonitorTest {
 
         @Override
         public Registration listen(TopicListener listener) {
-            return () -> {};
+            listeners.add(listener);
+            return () -> listeners.remove(listener);
+        }
+
+        void addPeer(PeerId peer) {
+            peers.add(peer);
+            listeners.forEach(listener -> listener.peerJoined(peer));
         }
 
         @Override
         public List<PeerId> peers() {
-            return List.of();
+            return List.copyOf(peers);
         }
 
         @Override
