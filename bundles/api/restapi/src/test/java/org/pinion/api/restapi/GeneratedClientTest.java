@@ -26,10 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.events.MemoryEventLog;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
@@ -46,6 +49,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.UnderReplicatedPins;
 
 /** A client that openapi-python-client generates from the OpenAPI document calls every operation. */
 class GeneratedClientTest {
@@ -99,6 +103,17 @@ class GeneratedClientTest {
                 PeerRemoval.class, (peer, force) -> Cursor.of(List.of(new PeerRemoval.Progress(1, 0, 0, true))));
         api.services.put(ClusterConfig.class, GeneratedClientTest::settings);
         api.services.put(PeerNames.class, new NoMembers());
+        api.services.put(UnderReplicatedPins.class, new UnderReplicatedPins() {
+            @Override
+            public Cursor<Pin> list(Cid after) {
+                return Cursor.of(List.of());
+            }
+
+            @Override
+            public Cursor<Pin> among(Supplier<Cursor<Pin>> pins) {
+                return list(null);
+            }
+        });
         api.services.put(ClusterHealth.class, new ClusterHealth() {
             @Override
             public List<ClusterProblem> problems() {
