@@ -306,6 +306,21 @@ class TwoHostsTest {
     }
 
     @Test
+    void aProtocolIsAlsoPushedToAPeerThatIsNotIdentifiedYet() throws Exception {
+        Host a = hosts.open();
+        Host b = hosts.open();
+        a.unhandle("/ipfs/id/1.0.0");
+        Events atA = new Events();
+        a.listen(atA);
+        connect(a, b);
+        assertThat(atA.nextInfo().protocols()).doesNotContain(ECHO);
+
+        b.handle(ECHO, TestHosts::echo);
+
+        assertThat(atA.nextInfo().protocols()).contains(ECHO);
+    }
+
+    @Test
     void aProtocolProposedWithoutWaitingMayBeRefusedLater() throws Exception {
         Host a = hosts.open();
         Host b = hosts.open();

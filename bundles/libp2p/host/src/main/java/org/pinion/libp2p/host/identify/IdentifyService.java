@@ -201,7 +201,9 @@ public final class IdentifyService {
         Set<PeerId> told = new HashSet<>();
         for (Connection connection : self.connections()) {
             PeerId peer = connection.remotePeer();
-            if (self.protocols(peer).contains(PUSH_PROTOCOL) && told.add(peer)) {
+            Set<String> served = self.protocols(peer);
+            // A peer that is not identified yet may have our earlier state already, and would never ask again.
+            if ((served.isEmpty() || served.contains(PUSH_PROTOCOL)) && told.add(peer)) {
                 connection.newStream(List.of(PUSH_PROTOCOL)).whenComplete((stream, error) -> {
                     if (error == null) {
                         send(stream);
