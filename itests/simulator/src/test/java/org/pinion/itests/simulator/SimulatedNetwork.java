@@ -150,15 +150,26 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
                 .thenApply(documents -> documents.isEmpty() ? Map.of() : documents.get(0));
     }
 
-    /** Only the monitor joins a topic. */
+    /** Only the monitor joins a topic. It is not told of new subscribers, as in a large cluster. */
     @Override
     public Topic join(String name, MessageValidator validator) {
+        Registration ignored = () -> {};
         return SimulatedCluster.stub(
-                Topic.class, Map.of("subscribe", this::subscribe, "close", none -> null, "publish", data -> {
-                    PubSubMessage message = new PubSubMessage(peer.id, peer.id, name, (byte[]) data[0], new byte[0]);
-                    cluster.peers.forEach(to -> send(to, other -> other.network.subscriber.accept(message)));
-                    return CompletableFuture.completedFuture(null);
-                }));
+                Topic.class,
+                Map.of(
+                        "subscribe",
+                        this::subscribe,
+                        "listen",
+                        listener -> ignored,
+                        "close",
+                        none -> null,
+                        "publish",
+                        data -> {
+                            PubSubMessage message =
+                                    new PubSubMessage(peer.id, peer.id, name, (byte[]) data[0], new byte[0]);
+                            cluster.peers.forEach(to -> send(to, other -> other.network.subscriber.accept(message)));
+                            return CompletableFuture.completedFuture(null);
+                        }));
     }
 
     @SuppressWarnings("unchecked")
