@@ -19,6 +19,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -123,19 +124,20 @@ final class Browser implements AutoCloseable {
 
     /** The element, as soon as it is there and visible. */
     WebElement find(String css) {
-        await(css + " is shown", () -> found(css).isEmpty() ? "not there" : "");
-        return found(css).get(0);
+        return awaitShown(css + " is shown", By.cssSelector(css));
     }
 
     /** The button with that text or name, as soon as it is there. */
     WebElement control(String name) {
         String path = "//*[self::button or self::a][normalize-space(.)='" + name + "' or @aria-label='" + name + "']";
-        await(name + " can be used", () -> shown(By.xpath(path)).isEmpty() ? "not there" : "");
-        return shown(By.xpath(path)).get(0);
+        return awaitShown(name + " can be used", By.xpath(path));
     }
 
-    private List<WebElement> found(String css) {
-        return shown(By.cssSelector(css));
+    /** Keeps what the wait found, because the page may render again during a second lookup. */
+    private WebElement awaitShown(String what, By by) {
+        List<WebElement> found = new ArrayList<>();
+        await(what, () -> found.addAll(shown(by)) ? "" : "not there");
+        return found.get(0);
     }
 
     private List<WebElement> shown(By by) {
