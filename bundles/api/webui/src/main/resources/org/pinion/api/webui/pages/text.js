@@ -101,7 +101,8 @@ export function plainly(text) {
 export function sentence(text) {
   const plain = plainly(text);
   const [word] = plain.split(/[ :;,]/);
-  const isWord = /^[a-z]+$/.test(word) && ![...peerNames.values()].includes(word);
+  const isName = [...peerNames.values()].some((name) => name === word || (name.includes(' ') && plain.startsWith(name)));
+  const isWord = /^[a-z]+$/.test(word) && !isName;
   return `${isWord ? plain[0].toUpperCase() + plain.slice(1) : plain}${/[.!?]$/.test(plain) ? '' : '.'}`;
 }
 
