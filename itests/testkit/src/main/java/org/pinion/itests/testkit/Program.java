@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /** Runs one command to its end. */
 public final class Program {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    static final Duration LIMIT = Duration.ofMinutes(2);
 
     private Program() {}
 

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,6 +40,9 @@ public final class TestPeer implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(3);
     private static final Duration STOP = Duration.ofSeconds(30);
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** The commands of {@code ipfs-cluster-service} that neither run a peer nor open its datastore. */
+    private static final Set<String> IN_PROCESS_COMMANDS = Set.of("init", "shell", "config");
 
     private final String name;
     private final Path folder;
@@ -127,6 +131,28 @@ public final class TestPeer implements AutoCloseable {
         }
         ((ObjectNode) json.at("/monitor/pubsubmon")).put("check_interval", "1s");
         json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "4s"));
+    }
+
+    /** Changes a configuration so that it also has the pinning service, the IPFS proxy, the Kubo RPC API and the gateway. */
+    public static void serveAllApis(ObjectNode json) {
+        String node = loopback(freePort());
+        json.withObject("/api/kuborpc").put("listen_multiaddress", node);
+        json.withObject("/api/ipfsproxy")
+                .put("listen_multiaddress", loopback(freePort()))
+                .put("node_multiaddress", node);
+        json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", loopback(freePort()));
+        json.withObject("/api/gateway").put("http_listen_multiaddress", loopback(freePort()));
+    }
+
+    private static String loopback(int port) {
+        return "/ip4/127.0.0.1/tcp/" + port;
+    }
+
+    /** Changes a configuration from CRDT to Raft. */
+    public static void useRaft(ObjectNode json) {
+        json.putObject("consensus").putObject("raft");
+        json.remove("datastore");
+        json.withObject("/cluster").put("peer_watch_interval", "1s");
     }
 
     /** Edits service.json. */
@@ -221,6 +247,7 @@ public final class TestPeer implements AutoCloseable {
         try {
             Files.writeString(logFile(), "--- start\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             daemon = Children.register(builder.start());
+            PeerStarts.record();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -291,8 +318,25 @@ public final class TestPeer implements AutoCloseable {
         return distribution.resolve("bin/ipfs-cluster-service").toString();
     }
 
-    /** Runs {@code ipfs-cluster-service} on this peer's folder. */
+    /**
+     * Runs {@code ipfs-cluster-service} on this peer's folder. {@code init}, {@code shell} and {@code config} run in the test's
+     * process, under the conditions of {@link #ctl}.
+     */
     public Program.Result service(String... arguments) {
+        boolean inProcess = arguments.length > 0
+                && IN_PROCESS_COMMANDS.contains(arguments[0])
+                && distribution.equals(Program.distribution())
+                && !needsOwnProcess();
+        return inProcess ? InProcessPrograms.service(environment, arguments) : launchService(arguments);
+    }
+
+    /** Whether the environment has a variable that only a new process obeys, such as {@code TZ} or {@code LD_PRELOAD}. */
+    private boolean needsOwnProcess() {
+        return !environment.keySet().stream().allMatch(variable -> variable.matches("(IPFS_)?CLUSTER_.*"));
+    }
+
+    /** Runs {@code ipfs-cluster-service} on this peer's folder, through its launcher script. */
+    public Program.Result launchService(String... arguments) {
         List<String> command = new ArrayList<>(List.of(program()));
         command.addAll(List.of(arguments));
         return Program.run(environment, Path.of("").toAbsolutePath(), InputStream.nullInputStream(), command);
@@ -313,8 +357,23 @@ public final class TestPeer implements AutoCloseable {
         return Program.script(Duration.ofMinutes(2), environment, folder, setup + script);
     }
 
-    /** Runs {@code ipfs-cluster-ctl} against this peer. */
+    /**
+     * Runs {@code ipfs-cluster-ctl} against this peer. It runs in the test's process, so files need absolute paths, unless
+     * {@link #with} has set another variable than Pinion's own {@code CLUSTER_*}.
+     */
     public Program.Result ctl(String... arguments) {
+        if (needsOwnProcess()) {
+            return launchCtl(arguments);
+        }
+        Map<String, String> variables = new TreeMap<>(environment);
+        variables.put(
+                "PINION_CONTEXTS",
+                folder.toAbsolutePath().resolve("contexts.json").toString());
+        return InProcessPrograms.ctl(variables, withHost(arguments));
+    }
+
+    /** Runs {@code ipfs-cluster-ctl} against this peer, through its launcher script and in the peer's folder. */
+    public Program.Result launchCtl(String... arguments) {
         return Program.ours(environment, folder, "ipfs-cluster-ctl", withHost(arguments));
     }
 
@@ -350,19 +409,23 @@ public final class TestPeer implements AutoCloseable {
         return all.toArray(String[]::new);
     }
 
-    /** Sends a GET to the REST API. */
+    /** Sends a GET to the REST API, with the token in {@code CLUSTER_TOKEN} if {@link #with} has set one. */
     public Rest.Answer get(String path) throws IOException, InterruptedException {
-        return Rest.send("GET", apiPort, path);
+        return send("GET", path);
     }
 
-    /** Sends a POST without a body to the REST API. */
+    /** Sends a POST without a body to the REST API, with the token of {@link #get}. */
     public Rest.Answer post(String path) throws IOException, InterruptedException {
-        return Rest.send("POST", apiPort, path);
+        return send("POST", path);
     }
 
-    /** Sends a DELETE to the REST API. */
+    /** Sends a DELETE to the REST API, with the token of {@link #get}. */
     public Rest.Answer delete(String path) throws IOException, InterruptedException {
-        return Rest.send("DELETE", apiPort, path);
+        return send("DELETE", path);
+    }
+
+    private Rest.Answer send(String method, String path) throws IOException, InterruptedException {
+        return Rest.send(method, apiPort, path, environment.getOrDefault("CLUSTER_TOKEN", ""));
     }
 
     /** This peer's id. */
@@ -394,6 +457,17 @@ public final class TestPeer implements AutoCloseable {
     /** The REST API's port. */
     public int apiPort() {
         return apiPort;
+    }
+
+    /** The TCP port of a section of {@code api} in service.json, such as {@code gateway} or {@code kuborpc}. */
+    public int port(String api) {
+        JsonNode section = configuration().path("api").path(api);
+        String address = section.path("http_listen_multiaddress")
+                .asText(section.path("listen_multiaddress").asText());
+        if (!address.matches(".*/tcp/\\d+")) {
+            throw new AssertionError(name + " has no TCP address in api." + api + ": " + section);
+        }
+        return Integer.parseInt(address.substring(address.lastIndexOf('/') + 1));
     }
 
     /** The cluster host's port. */
