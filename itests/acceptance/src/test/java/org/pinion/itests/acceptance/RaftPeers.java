@@ -62,11 +62,7 @@ record RaftPeers(List<TestPeer> all) implements AutoCloseable {
 
     /** Takes raft in the place of crdt. */
     static void underRaft(ObjectNode json) {
-        ObjectNode consensus = (ObjectNode) json.get("consensus");
-        consensus.remove("crdt");
-        consensus.putObject("raft");
-        json.remove("datastore");
-        ((ObjectNode) json.get("cluster")).put("peer_watch_interval", "1s");
+        TestPeer.useRaft(json);
     }
 
     /** So that a test learns soon that there is no leader. */
