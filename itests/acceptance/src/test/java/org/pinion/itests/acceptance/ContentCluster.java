@@ -83,7 +83,7 @@ final class ContentCluster implements AutoCloseable {
         int rpc = TestPeer.freePort();
         TestPeer peer = new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, json -> {
             if (raft) {
-                RaftPeers.underRaft(json);
+                TestPeer.useRaft(json);
             }
             json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
             settings.accept(json);
@@ -253,6 +253,27 @@ final class ContentCluster implements AutoCloseable {
 
     static JsonNode scrubStatus(TestPeer peer) throws IOException, InterruptedException {
         return JSON.readTree(peer.get("/scrub?peer=" + peer.id()).body());
+    }
+
+    /** Unpins everything, and waits until every peer knows it. Sharded pins are not supported. */
+    void unpinAll() {
+        TestPeer first = peers.get(0);
+        for (TestPeer peer : peers) {
+            await(peer.name() + " has no pins", () -> {
+                for (JsonNode pin : first.ctlJsonObjects("pin", "ls")) {
+                    first.delete("/pins/" + pin.path("cid").asText());
+                }
+                return peer.ctl("pin", "ls").expectSuccess().strip();
+            });
+        }
+    }
+
+    /** Changes a setting in every running peer, and saves it for a restart. */
+    void set(String key, String value) {
+        for (TestPeer peer : peers) {
+            peer.service("shell", "-c", "cluster:config-set " + key + " " + value + "; cluster:config-save")
+                    .expectSuccess();
+        }
     }
 
     /** Collects garbage at every peer. */

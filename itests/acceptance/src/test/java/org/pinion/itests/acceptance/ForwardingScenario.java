@@ -19,7 +19,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,46 +27,43 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
-/** An add through a peer that is no holder: the first holder forwards to the second, and fails in the middle of the add. */
-@Extended
-class ReplicationTest {
-
+/** Adds through a peer that is no holder: the first holder forwards to the second, and fails in the middle of the add. */
+final class ForwardingScenario {
     private static final int BYTES = 32 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    @TempDir
-    Path folder;
+    private final ContentCluster cluster;
 
-    private ContentCluster cluster;
-
-    @Test
-    void eachByteLeavesTheAdderOnceAndAFailingForwarderCostsOnlyItsOwnCopy() throws Exception {
-        try (ContentCluster started = new ContentCluster(3, false, folder, ReplicationTest::keepMetrics)) {
-            cluster = started.start();
-            Content content = cluster.add(cluster.peer(0), new Random(1), BYTES, 2, cluster.peer(1), cluster.peer(2));
-            assertThat(cluster.holders(content)).containsExactly(cluster.peer(1), cluster.peer(2));
-            assertThat(pushedBytes(cluster.peer(0))).isBetween((long) BYTES, BYTES * 101L / 100);
-
-            TestPeer paused = addWhileTheForwarderFails(cluster.peer(0), peer -> Program.signal("STOP", peer.pid()));
-            Program.signal("CONT", paused.pid());
-            cluster.awaitHealthy();
-
-            // Through another peer, because the first one now avoids the link that failed.
-            addWhileTheForwarderFails(cluster.peer(1), TestPeer::kill);
-        }
+    /** The cluster has three peers, which have not pushed any blocks yet. */
+    ForwardingScenario(ContentCluster cluster) {
+        this.cluster = cluster;
     }
 
     /** If a holder's metric expired on a busy machine, the adder would take its place and nobody would forward. */
-    private static void keepMetrics(ObjectNode json) {
+    static void keepMetrics(ObjectNode json) {
         json.withObject("/cluster").put("monitor_ping_interval", "6s");
         json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "12s"));
+    }
+
+    /** Runs the adds, and returns the peer that the last one has killed. */
+    TestPeer run() throws Exception {
+        Content content = cluster.add(cluster.peer(0), new Random(2), BYTES, 2, cluster.peer(1), cluster.peer(2));
+        assertThat(cluster.holders(content)).containsExactly(cluster.peer(1), cluster.peer(2));
+        assertThat(pushedBytes(cluster.peer(0))).isBetween((long) BYTES, BYTES * 101L / 100);
+        // Otherwise the faults would start a repair of this pin.
+        cluster.unpinAll();
+
+        TestPeer paused = addWhileTheForwarderFails(cluster.peer(0), peer -> Program.signal("STOP", peer.pid()));
+        Program.signal("CONT", paused.pid());
+        cluster.awaitHealthy();
+
+        // Through another peer, because the first one now avoids the link that failed.
+        return addWhileTheForwarderFails(cluster.peer(1), TestPeer::kill);
     }
 
     /** Returns the holder that failed. */
