@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -184,6 +185,7 @@ class FollowTest {
     }
 
     private ForeignProcess run() throws IOException {
+        PeerStarts.record();
         return ForeignProcess.start(folder, environment(), List.of(Program.named(NAME), CLUSTER, "run"));
     }
 

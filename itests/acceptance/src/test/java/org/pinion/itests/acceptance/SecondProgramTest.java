@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Children;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -56,6 +57,7 @@ class SecondProgramTest {
                 new ProcessBuilder(command("run")).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().put("IPFS_CLUSTER_PATH", peer.folder().toString());
         Process process = Children.register(builder.start());
+        PeerStarts.record();
         try {
             Await.until(
                     "the peer is ready",

@@ -50,6 +50,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.PseudoTerminal;
+import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -113,7 +114,7 @@ class SecretsInLogsTest {
 
     @Test
     void noSecretReachesALog() throws Exception {
-        assertThat(peer.get("/id").status()).isEqualTo(401);
+        assertThat(Rest.send("GET", peer.apiPort(), "/id").status()).isEqualTo(401);
         callSensitiveEndpoints();
         setThePolicy();
         restoreABackup();
