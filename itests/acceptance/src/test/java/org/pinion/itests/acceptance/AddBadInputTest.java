@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,38 +29,26 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Broken and hostile adds: a clear answer, nothing pinned, and the peer goes on. */
+@UsesSinglePeer
 class AddBadInputTest {
     private static final byte[] SOME = "some content".getBytes(StandardCharsets.UTF_8);
-
-    @TempDir
-    static Path folder;
 
     private static TestPeer peer;
 
     @BeforeAll
-    static void startOnePeer() {
-        peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(TestCluster.SECRET, json -> {})
-                .start();
-    }
-
-    @AfterAll
-    static void endIt() {
-        peer.close();
+    static void reset(SinglePeer single) {
+        peer = single.reset(json -> {});
     }
 
     @AfterEach

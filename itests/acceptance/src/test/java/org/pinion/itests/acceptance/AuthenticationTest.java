@@ -17,54 +17,40 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Listeners that a password does not cover are reported, and a reload does not remove a password unasked. */
+@UsesSinglePeer
 class AuthenticationTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String CODE = "unauthenticated-listener";
     private static final String CREDENTIALS = "api.restapi.basic_auth_credentials";
 
-    @TempDir
-    private Path folder;
-
     @Test
-    void unprotectedListenersAreNamedAndUnsavedPasswordsSurviveAReload() throws Exception {
-        String proxy = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
-        String node = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
-        String pinning = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
-        String[] open = {"api.ipfsproxy at " + proxy, "api.kuborpc at " + node, "api.pinsvcapi at " + pinning};
-        try (TestPeer peer = new TestPeer("open", folder)) {
-            peer.init(TestCluster.SECRET, json -> {
-                ObjectNode api = (ObjectNode) json.get("api");
-                api.putObject("ipfsproxy").put("listen_multiaddress", proxy).put("node_multiaddress", node);
-                api.putObject("kuborpc").put("listen_multiaddress", node);
-                api.putObject("pinsvcapi").put("http_listen_multiaddress", pinning);
-                rest(json).putObject("basic_auth_credentials").put("me", "first");
-            });
-            assertThat(peer.service("config", "check").expectSuccess())
-                    .contains(open)
-                    .doesNotContain("can be used");
-            peer.start();
-            assertThat(peer.log()).contains(open[0] + " accepts writes without authentication");
-            assertThat(peer.get("/health/ready").body()).contains(CODE).contains(open);
-            awaitProblem(peer);
+    void unprotectedListenersAreNamedAndUnsavedPasswordsSurviveAReload(SinglePeer single) throws Exception {
+        TestPeer peer = single.resetToStart();
+        String[] open = Stream.of("ipfsproxy", "kuborpc", "pinsvcapi")
+                .map(api -> "api." + api + " at /ip4/127.0.0.1/tcp/" + peer.port(api))
+                .toArray(String[]::new);
+        assertThat(peer.service("config", "check").expectSuccess())
+                .contains(open)
+                .doesNotContain("can be used");
+        assertThat(single.startLog()).contains(open[0] + " accepts writes without authentication");
+        assertThat(peer.get("/health/ready").body()).contains(CODE).contains(open);
+        awaitProblem(peer);
 
-            peer.changeConfiguration(json -> rest(json).putNull("basic_auth_credentials"));
-            assertThat(shell(peer, "cluster:config-reload").expectSuccess()).contains(CREDENTIALS + ": removed");
-            assertThat(peer.get("/health/ready").body()).doesNotContain(CODE);
-            assertThat(peer.service("config", "check").expectSuccess()).contains("can be used");
+        peer.changeConfiguration(json -> rest(json).putNull("basic_auth_credentials"));
+        assertThat(shell(peer, "cluster:config-reload").expectSuccess()).contains(CREDENTIALS + ": removed");
+        assertThat(peer.get("/health/ready").body()).doesNotContain(CODE);
+        assertThat(peer.service("config", "check").expectSuccess()).contains("can be used");
 
-            assertUnsavedPasswordSurvives(peer);
-        }
+        assertUnsavedPasswordSurvives(peer);
     }
 
     private static void assertUnsavedPasswordSurvives(TestPeer peer) throws Exception {

@@ -24,7 +24,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +35,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Whatever is put wrongly to a running peer gets one clear answer and changes nothing. */
+@UsesSinglePeer
 class BadInputTest {
     private static final String CID = "QmaqeMke5B5poqNtrehQ2R5zB4UXygfFvJAhmYfnPPoRzf";
     private static final String NO_PEER_ID = "/ip4/192.0.2.1/tcp/1";
@@ -46,15 +46,8 @@ class BadInputTest {
     private static TestPeer peer;
 
     @BeforeAll
-    static void startOnePeer() {
-        peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(TestCluster.SECRET, json -> {})
-                .start("--bootstrap", NO_PEER_ID);
-    }
-
-    @AfterAll
-    static void endIt() {
-        peer.close();
+    static void reset(SinglePeer single) {
+        peer = single.reset(json -> {});
     }
 
     @ParameterizedTest
@@ -119,11 +112,12 @@ class BadInputTest {
     }
 
     @Test
-    void anAddressToJoinWithoutPeerIdIsToldOnceAndThePeerRuns() {
+    void anAddressToJoinWithoutPeerIdIsToldOnceAndThePeerRuns(SinglePeer single) {
+        String failure = "bootstrap to " + single.bootstrapAddress() + " failed";
         Await.until(
                 "the bootstrap failed",
                 Duration.ofSeconds(20),
-                () -> peer.log().contains("bootstrap to " + NO_PEER_ID + " failed") ? "" : "no such line",
+                () -> peer.log().contains(failure) ? "" : "no such line",
                 peer::log);
         assertThat(peer.log().split("Bootstrapping to ", -1)).hasSize(2);
     }

@@ -22,48 +22,36 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The table of wrong requests: each gets the documented answer, pins nothing, shows no stack trace, and the peer goes on. */
+@UsesSinglePeer
 class BadRequestsTest {
     private static final String USER = "Authorization: Basic bWU6c2VjcmV0\r\n";
     private static final Pattern REPEATED = Pattern.compile("«(.+)\\*([0-9]+)»");
     private static final String TRACE =
             "(?s).*(\\tat |\\\\tat |Exception|java\\.|org\\.pinion|org\\.eclipse|Caused by).*";
 
-    @TempDir
-    static Path folder;
-
     private static TestPeer peer;
 
     @BeforeAll
-    static void startOnePeerWithUsers() {
-        peer = new TestPeer("peer", folder.resolve("peer")).init(TestCluster.SECRET, json -> {
+    static void configure(SinglePeer single) {
+        peer = single.reset(json -> {
             ObjectNode api = (ObjectNode) json.at("/api/restapi");
             api.putObject("basic_auth_credentials").put("me", "secret");
             api.put("read_header_timeout", "1s");
         });
-        peer.start();
-    }
-
-    @AfterAll
-    static void endIt() {
-        peer.close();
     }
 
     @AfterEach

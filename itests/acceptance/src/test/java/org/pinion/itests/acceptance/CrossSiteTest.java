@@ -43,6 +43,7 @@ import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Pages of other origins change nothing through any API, while allowed origins and the console keep working. */
+@UsesSinglePeer
 class CrossSiteTest {
     private static final String FOREIGN = "Origin: https://example.org\r\nSec-Fetch-Site: cross-site\r\n";
     private static final String ALLOWED = "https://allowed.example";
@@ -58,12 +59,13 @@ class CrossSiteTest {
     private static TestPeer peer;
 
     @BeforeAll
-    static void start() {
-        peer = new TestPeer("guarded", folder.resolve("peer"));
-        peer.service("init", "--ipfs", "embedded").expectSuccess();
+    static void configure(SinglePeer single) {
+        // The guards are tested with the sections that init writes.
+        TestPeer fresh = new TestPeer("fresh", folder.resolve("fresh"));
+        fresh.service("init", "--ipfs", "embedded").expectSuccess();
         ObjectNode initial = new ObjectMapper().createObjectNode();
-        peer.changeConfiguration(json -> initial.setAll(json.withObject("/api")));
-        peer.configure(json -> {
+        fresh.changeConfiguration(json -> initial.setAll(json.withObject("/api")));
+        peer = single.reset(json -> {
             ObjectNode api = (ObjectNode) json.get("api");
             api.setAll(initial.retain("ipfsproxy", "pinsvcapi"));
             api.putObject("kuborpc")
@@ -80,13 +82,12 @@ class CrossSiteTest {
             // the worst case for headers that the guard trusts
             ((ObjectNode) api.get("restapi")).putArray("cors_allowed_headers").add("*");
         });
-        peer.start();
     }
 
     @AfterAll
-    static void stop() {
-        if (peer != null) {
-            peer.close();
+    static void removeRecords() throws Exception {
+        for (String record : List.of("/webhooks/ci", "/webhooks/old", "/users/guest")) {
+            assertThat(peer.delete(record).status()).as(record).isIn(200, 204, 404);
         }
     }
 

@@ -44,10 +44,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.cli.ctl.Ctl;
 import org.pinion.client.catalogue.Command;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The command line of the distribution against a running peer, by every way to reach it. */
+@UsesSinglePeer
 class CtlTest {
     private static final String CID = "bafkqaaa";
     private static final List<String> RUNS = List.of(
@@ -102,33 +102,31 @@ class CtlTest {
     private static String node = "";
 
     @BeforeAll
-    static void startOnePeerWithAllListeners() throws IOException {
+    static void configureAllListeners(SinglePeer single) throws IOException {
         Path own = folder.resolve("own");
-        Program.ours(Map.of("IPFS_CLUSTER_PATH", own.toString()), folder, "ipfs-cluster-service", "init")
-                .expectSuccess();
+        new TestPeer("own", own).service("init").expectSuccess();
         JsonNode identity =
                 new ObjectMapper().readTree(own.resolve("identity.json").toFile());
         String at = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
         libp2p = at + "/p2p/" + identity.path("id").asText();
         node = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
-        peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(TestCluster.SECRET, json -> {
-                    ObjectNode api = (ObjectNode) json.at("/api/restapi");
-                    String http = api.get("http_listen_multiaddress").asText();
-                    api.putArray("http_listen_multiaddress").add(http).add("/unix" + folder.resolve("api.sock"));
-                    api.set("id", identity.get("id"));
-                    api.set("private_key", identity.get("private_key"));
-                    api.putArray("libp2p_listen_multiaddress").add(at);
-                    json.withObject("/api/kuborpc").put("listen_multiaddress", node);
-                })
-                .start();
+        peer = single.reset(json -> {
+            ObjectNode api = (ObjectNode) json.at("/api/restapi");
+            String http = api.get("http_listen_multiaddress").asText();
+            api.putArray("http_listen_multiaddress").add(http).add("/unix" + folder.resolve("api.sock"));
+            api.set("id", identity.get("id"));
+            api.set("private_key", identity.get("private_key"));
+            api.putArray("libp2p_listen_multiaddress").add(at);
+            json.withObject("/api/kuborpc").put("listen_multiaddress", node);
+        });
     }
 
     @AfterAll
-    static void endIt() {
-        peer.close();
+    static void removeThePublishedName() throws Exception {
+        assertThat(peer.delete("/names/blog").status()).isIn(200, 204, 404);
     }
 
+    /** Runs ctl through its launcher script. */
     private static Program.Result at(String host, String... arguments) {
         String[] all = new String[arguments.length + 2];
         all[0] = "--host";
@@ -143,7 +141,8 @@ class CtlTest {
         assertThat(at("/unix" + folder.resolve("api.sock"), "id").expectSuccess())
                 .isEqualTo(id);
         assertThat(at(libp2p, "id").expectSuccess()).isEqualTo(id);
-        assertThat(at("/ip4/127.0.0.1/tcp/1," + libp2p, "id").expectSuccess()).isEqualTo(id);
+        String closed = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
+        assertThat(at(closed + "," + libp2p, "id").expectSuccess()).isEqualTo(id);
     }
 
     @Test

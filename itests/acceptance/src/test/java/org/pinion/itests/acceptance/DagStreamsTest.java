@@ -43,7 +43,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,10 +55,10 @@ import org.pinion.ipld.multiformats.Varint;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Archives of DAGs with missing blocks never look complete, and walks of huge DAGs are bounded and end with their client. */
+@UsesSinglePeer
 class DagStreamsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final HttpClient CLIENT =
@@ -83,13 +82,12 @@ class DagStreamsTest {
     private static Cid petabyte;
 
     @BeforeAll
-    static void start() throws Exception {
-        peer = new TestPeer("dags", folder.resolve("peer")).init(TestCluster.SECRET, json -> {
+    static void configure(SinglePeer single) throws Exception {
+        peer = single.reset(json -> {
             ObjectNode api = (ObjectNode) json.get("api");
             api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + RPC);
             api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + GATEWAY);
         });
-        peer.start();
         Cid leaf = put("raw", new byte[LEAF_BYTES]);
         incomplete = node(number(1, 1), List.of(link(leaf, "a"), link(MISSING, "b")));
         petabyte = leaf;
@@ -97,13 +95,6 @@ class DagStreamsTest {
         for (int level = 0; level < 6; level++) {
             petabyte = file(Collections.nCopies(FANOUT, petabyte), size);
             size *= FANOUT;
-        }
-    }
-
-    @AfterAll
-    static void stop() {
-        if (peer != null) {
-            peer.close();
         }
     }
 

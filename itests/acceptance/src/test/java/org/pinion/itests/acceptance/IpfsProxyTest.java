@@ -20,38 +20,30 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The IPFS proxy of a running peer, in front of the peer's embedded node. */
+@UsesSinglePeer
 class IpfsProxyTest {
     private static final String HELLO = "QmWfVY9y3xjsixTgbd9AorQxH7VtMpzfx2HaWtsoUYecaX";
     private static final String FILE = "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f.txt\"\r\n"
             + "Content-Type: application/octet-stream\r\n\r\nhello\r\n--b--\r\n";
 
-    @TempDir
-    static Path folder;
+    private TestPeer peer;
+    private int port;
+    private int second;
 
-    private static TestPeer peer;
-    private static int port;
-    private static int second;
-    private static int orphan;
-
-    @BeforeAll
-    static void start() {
+    @BeforeEach
+    void configure(SinglePeer single) {
         port = TestPeer.freePort();
         second = TestPeer.freePort();
-        orphan = TestPeer.freePort();
         int node = TestPeer.freePort();
-        peer = new TestPeer("proxy", folder.resolve("proxy")).init(TestCluster.SECRET, json -> {
+        peer = single.reset(json -> {
             ObjectNode api = (ObjectNode) json.get("api");
             ObjectNode section = api.putObject("ipfsproxy");
             section.putArray("listen_multiaddress")
@@ -61,14 +53,6 @@ class IpfsProxyTest {
             section.put("log_file", "proxy.log");
             api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + node);
         });
-        peer.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        if (peer != null) {
-            peer.close();
-        }
     }
 
     @Test
@@ -104,18 +88,16 @@ class IpfsProxyTest {
     }
 
     @Test
-    void tellsWhichNodeIsMissing(@TempDir Path other) throws IOException {
-        try (TestPeer alone = new TestPeer("alone", other.resolve("alone")).init(TestCluster.SECRET, json -> {
-            ObjectNode section = ((ObjectNode) json.get("api")).putObject("ipfsproxy");
-            section.put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + orphan);
-            section.put("node_multiaddress", "/ip4/127.0.0.1/tcp/1");
-        })) {
-            alone.start();
-            assertThat(send(orphan, "id", ""))
-                    .startsWith("HTTP/1.1 502 ")
-                    .contains("the IPFS node at /ip4/127.0.0.1/tcp/1 cannot be reached", "is it running?");
-            assertThat(send(orphan, "add", FILE)).contains(HELLO);
-        }
+    void tellsWhichNodeIsMissing(SinglePeer single) throws IOException {
+        String missing = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
+        single.reset(json -> json.withObject("/api/ipfsproxy")
+                .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port)
+                .put("node_multiaddress", missing));
+
+        assertThat(send(port, "id", ""))
+                .startsWith("HTTP/1.1 502 ")
+                .contains("the IPFS node at " + missing + " cannot be reached", "is it running?");
+        assertThat(send(port, "add", FILE)).contains(HELLO);
     }
 
     private static String send(int to, String command, String body) throws IOException {

@@ -26,51 +26,49 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The Kubo RPC API and the gateway inside a running peer. The tests of their bundle cover commands and formats. */
+@UsesSinglePeer
 class KuboRpcTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-    @TempDir
-    static Path folder;
 
     private static TestPeer peer;
     private static int rpc;
     private static int gateway;
 
     @BeforeAll
-    static void start() {
+    static void configure(SinglePeer single) {
         rpc = TestPeer.freePort();
         gateway = TestPeer.freePort();
-        peer = new TestPeer("rpc", folder.resolve("rpc")).init(TestCluster.SECRET, json -> {
+        peer = single.reset(json -> {
             ObjectNode api = (ObjectNode) json.get("api");
             api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
             api.putObject("gateway")
                     .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gateway)
                     .put("scope", "cluster");
         });
-        peer.start();
     }
 
-    @AfterAll
-    static void stop() {
-        if (peer != null) {
-            peer.close();
+    /** A local pin is reported as a problem, which would show in later tests. */
+    @AfterEach
+    void removeLocalPins() throws IOException, InterruptedException {
+        for (Map.Entry<String, JsonNode> pin :
+                JSON.readTree(call("pin/ls")).path("Keys").properties()) {
+            if (!pin.getValue().path("Type").asText().equals("indirect")) {
+                call("pin/rm?arg=" + pin.getKey());
+            }
         }
     }
 

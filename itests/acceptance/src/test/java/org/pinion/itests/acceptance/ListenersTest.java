@@ -33,14 +33,13 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** How the APIs of a peer are reached: HTTP/2, IPv6, long lines, many connections. */
+@UsesSinglePeer
 class ListenersTest {
     /** A peer takes 2048 for each API. */
     private static final int CONNECTIONS = 2000;
@@ -48,21 +47,23 @@ class ListenersTest {
     @TempDir
     static Path folder;
 
-    private static TestPeer peer;
+    private static int restPort;
     private static int tlsPort;
     private static int kuboPort;
 
     @BeforeAll
-    static void startOnePeer() {
+    static void configure(SinglePeer single) {
         tlsPort = TestPeer.freePort();
         kuboPort = TestPeer.freePort();
-        peer = new TestPeer("peer", folder.resolve("peer"));
-        peer.init(TestCluster.SECRET, json -> {
+        restPort = TestPeer.freePort();
+        single.reset(json -> {
             ObjectNode api = (ObjectNode) json.get("api");
+            String loopback = api.at("/restapi/http_listen_multiaddress").asText();
             ((ObjectNode) api.get("restapi"))
                     .putArray("http_listen_multiaddress")
-                    .add("/ip4/0.0.0.0/tcp/" + peer.apiPort())
-                    .add("/ip6/::/tcp/" + peer.apiPort());
+                    .add(loopback)
+                    .add("/ip4/0.0.0.0/tcp/" + restPort)
+                    .add("/ip6/::/tcp/" + restPort);
             api.putObject("kuborpc")
                     .putArray("listen_multiaddress")
                     .add("/ip6/::/tcp/" + kuboPort)
@@ -72,12 +73,6 @@ class ListenersTest {
                     .put("ssl_cert_file", resource("cert.pem"))
                     .put("ssl_key_file", resource("key.pem"));
         });
-        peer.start();
-    }
-
-    @AfterAll
-    static void endIt() {
-        peer.close();
     }
 
     private static String resource(String name) {
@@ -114,7 +109,7 @@ class ListenersTest {
     @Test
     void ipv4AndIpv6ShareAPortInEitherOrder() throws IOException {
         for (String host : List.of("127.0.0.1", "::1")) {
-            assertThat(ask(host, peer.apiPort(), "GET /id")).startsWith("HTTP/1.1 200");
+            assertThat(ask(host, restPort, "GET /id")).startsWith("HTTP/1.1 200");
             assertThat(ask(host, kuboPort, "POST /api/v0/version")).startsWith("HTTP/1.1 200");
         }
     }
@@ -142,7 +137,7 @@ class ListenersTest {
         byte[] request = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII);
         try {
             for (int i = 0; i < CONNECTIONS; i++) {
-                Socket socket = new Socket("127.0.0.1", peer.apiPort());
+                Socket socket = new Socket("127.0.0.1", restPort);
                 open.add(socket);
                 socket.setSoTimeout(30_000);
                 // tables of a connection are made when it is used again
@@ -156,7 +151,7 @@ class ListenersTest {
                     assertThat(socket.getInputStream().read()).isEqualTo('\n');
                 }
             }
-            assertThat(ask("127.0.0.1", peer.apiPort(), "GET /id")).startsWith("HTTP/1.1 200");
+            assertThat(ask("127.0.0.1", restPort, "GET /id")).startsWith("HTTP/1.1 200");
         } finally {
             for (Socket socket : open) {
                 socket.close();

@@ -16,45 +16,38 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Rest;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Somebody takes a pin away at the IPFS node, past the cluster. */
+@UsesSinglePeer
 class LostPinTest {
     private static final String CID = "bafkqaaa";
 
-    @TempDir
-    Path folder;
-
     @Test
-    void itsStatusSaysSoAndRecoveringPinsItAgain() throws Exception {
+    void itsStatusSaysSoAndRecoveringPinsItAgain(SinglePeer single) throws Exception {
         int rpc = TestPeer.freePort();
-        try (TestPeer peer = new TestPeer("lost", folder).init(TestCluster.SECRET, json -> {
+        TestPeer peer = single.reset(json -> {
             json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
             json.withObject("/cluster").put("pin_recover_interval", "12m");
-        })) {
-            peer.start();
-            peer.ctl("pin", "add", "--wait", CID).expectSuccess();
+        });
+        peer.ctl("pin", "add", "--wait", CID).expectSuccess();
 
-            // the comparison after the start may still come in between, and pin it
-            Await.until(
-                    "the status tells",
-                    Duration.ofSeconds(30),
-                    () -> {
-                        Rest.send("POST", rpc, "/api/v0/pin/rm?arg=" + CID);
-                        return lacks(peer, "unexpectedly_unpinned");
-                    },
-                    peer::log);
-            assertThat(peer.post("/pins/" + CID + "/recover").status()).isEqualTo(200);
+        // a comparison that was already due may still come in between, and pin it
+        Await.until(
+                "the status tells",
+                Duration.ofSeconds(30),
+                () -> {
+                    Rest.send("POST", rpc, "/api/v0/pin/rm?arg=" + CID);
+                    return lacks(peer, "unexpectedly_unpinned");
+                },
+                peer::log);
+        assertThat(peer.post("/pins/" + CID + "/recover").status()).isEqualTo(200);
 
-            Await.until("it is pinned again", Duration.ofSeconds(30), () -> lacks(peer, "pinned"), peer::log);
-        }
+        Await.until("it is pinned again", Duration.ofSeconds(30), () -> lacks(peer, "pinned"), peer::log);
     }
 
     private static String lacks(TestPeer peer, String status) throws IOException, InterruptedException {

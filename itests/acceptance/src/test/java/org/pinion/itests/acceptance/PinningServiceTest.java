@@ -33,17 +33,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The IPFS Pinning Services API of a running peer. */
+@UsesSinglePeer
 class PinningServiceTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -57,20 +56,12 @@ class PinningServiceTest {
     private static int port;
 
     @BeforeAll
-    static void start() {
+    static void configure(SinglePeer single) {
         port = TestPeer.freePort();
-        peer = new TestPeer("service", folder.resolve("service")).init(TestCluster.SECRET, json -> {
+        peer = single.reset(json -> {
             ObjectNode section = ((ObjectNode) json.get("api")).putObject("pinsvcapi");
             section.put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port);
         });
-        peer.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        if (peer != null) {
-            peer.close();
-        }
     }
 
     @Test
@@ -169,7 +160,7 @@ class PinningServiceTest {
     void asManyOriginsAsANodeHasAreTaken() throws IOException {
         String node = "/p2p/12D3KooWEUTSEtySywdffvqTTPEVTcLC1q8F9emsZDaVT57wPepU\"";
         String origins = IntStream.range(0, 24)
-                .mapToObj(i -> "\"/ip4/10.0.0." + i + "/tcp/4001" + node)
+                .mapToObj(i -> "\"/ip4/127.0.0.1/tcp/" + TestPeer.freePort() + node)
                 .collect(Collectors.joining(","));
         Answer answer = send("POST", "/pins", "{\"cid\":\"bafkqaaa\",\"origins\":[" + origins + "]}");
         assertThat(answer.status()).isEqualTo(202);

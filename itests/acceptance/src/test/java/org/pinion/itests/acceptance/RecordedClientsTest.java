@@ -17,14 +17,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -32,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.NodePackages;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
@@ -40,6 +37,7 @@ import org.pinion.itests.testkit.TestPeer;
  * answer stands for what differs between peers. Where Node is there, the JavaScript clients run themselves, too.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@UsesSinglePeer(faultless = true)
 class RecordedClientsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -50,19 +48,10 @@ class RecordedClientsTest {
     private static int legacyPort;
 
     @BeforeAll
-    static void startOnePeer() {
+    static void configure(SinglePeer single) {
         legacyPort = TestPeer.freePort();
-        peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(
-                        TestCluster.SECRET,
-                        json -> ((ObjectNode) json.at("/api/restapi"))
-                                .put("legacy_http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + legacyPort))
-                .start();
-    }
-
-    @AfterAll
-    static void endIt() {
-        peer.close();
+        peer = single.reset(json -> json.withObject("/api/restapi")
+                .put("legacy_http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + legacyPort));
     }
 
     @Test

@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -39,16 +38,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ManualSection;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The page about the REST API lists every endpoint, has an example for each of the API's own, and the examples run. */
+@UsesSinglePeer(faultless = true)
 class RestApiPageTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path PAGE = ROOT.resolve("docs/reference/rest-api.md");
@@ -57,27 +54,15 @@ class RestApiPageTest {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    @TempDir
-    static Path folder;
-
     private static TestPeer peer;
     private static String page;
 
     @BeforeAll
-    static void startOnePeer() throws IOException {
+    static void configure(SinglePeer single) throws IOException {
         page = Files.readString(PAGE);
-        peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(
-                        TestCluster.SECRET,
-                        json -> ((ObjectNode) json.at("/api/restapi"))
-                                .putObject("basic_auth_credentials")
-                                .put("me", "secret"));
-        peer.start();
-    }
-
-    @AfterAll
-    static void endIt() {
-        peer.close();
+        peer = single.reset(json -> json.withObject("/api/restapi")
+                .putObject("basic_auth_credentials")
+                .put("me", "secret"));
     }
 
     private static String form(String path) {
