@@ -14,30 +14,52 @@
 package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.DnsServer;
+import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.PeerStarts;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.RunningNode;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Peers of different clusters that find each other's content, by a DHT of their own on this machine. */
+/** Peers of different clusters find content and resolve names, with a DHT and a DNS server of their own on this machine. */
 class EmbeddedRoutingTest {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String FOLLOW = "ipfs-cluster-follow";
+    private static final Ports OWNER = new Ports();
+    private static final Ports SEEKER = new Ports();
 
     @TempDir
     static Path folder;
+
+    private static DnsServer dns;
+    private static TestPeer owner;
+    private static TestPeer seeker;
+    private static String ownerNode;
 
     private record Ports(int rpc, int gateway) {
         Ports() {
@@ -68,9 +90,11 @@ class EmbeddedRoutingTest {
                     ObjectNode api = (ObjectNode) json.get("api");
                     api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + ports.rpc());
                     api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + ports.gateway());
-                    ObjectNode node = (ObjectNode) json.at("/ipfs_connector/embedded");
+                    json.withObject("/consensus/crdt").putArray("trusted_peers");
+                    ArrayNode bootstrap =
+                            json.withObject("/ipfs_connector/embedded").putArray("routing_bootstrap");
                     for (String address : known) {
-                        node.withArray("routing_bootstrap").add(address);
+                        bootstrap.add(address);
                     }
                 })
                 .with("CLUSTER_EMBEDDED_ROUTING", "dhtserver");
@@ -87,42 +111,130 @@ class EmbeddedRoutingTest {
                 () -> "");
     }
 
+    @BeforeAll
+    static void startTwoClustersOfOnePeer() throws Exception {
+        dns = new DnsServer(folder.resolve("dns"));
+        owner = peer("owner", OWNER);
+        owner.start();
+        ownerNode = rpc(OWNER.rpc(), "id").path("ID").asText();
+        seeker = peer("seeker", SEEKER, "/ip4/127.0.0.1/tcp/" + owner.ipfsPort() + "/p2p/" + ownerNode);
+        seeker.with(DnsServer.VARIABLE, dns.address()).start();
+    }
+
+    @AfterAll
+    static void endThem() {
+        Stream.of(owner, seeker).filter(peer -> peer != null).forEach(TestPeer::close);
+        dns.close();
+    }
+
     @Test
     void aPinOfContentThatAnotherClusterHasIsFoundAndFetched() throws Exception {
-        Ports of = new Ports();
-        Ports theirs = new Ports();
-        try (TestPeer owner = peer("owner", of).start()) {
-            String id = new ObjectMapper().readTree(of.rpc("id")).get("ID").asText();
-            String address = "/ip4/127.0.0.1/tcp/" + owner.ipfsPort() + "/p2p/" + id;
-            try (TestPeer seeker = peer("seeker", theirs, address).start()) {
-                String cid = owner.ctlWithInput("found by strangers", "add", "-Q", "-")
-                        .expectSuccess()
-                        .strip();
-                await(
-                        "the owner announced it",
-                        theirs,
-                        "routing/findprovs?arg=" + cid,
-                        "\"ID\":\"" + id + "\"}],\"Type\":4");
-                Await.until(
-                        "the gateway tells it too",
-                        LIMIT,
-                        () -> {
-                            String found = theirs.get("/routing/v1/providers/" + cid);
-                            return found.contains("\"Providers\":[{\"Schema\":\"peer\",\"ID\":\"" + id + "\"")
-                                    ? ""
-                                    : found;
-                        },
-                        seeker::log);
-                await(
-                        "where the owner is",
-                        theirs,
-                        "routing/findpeer?arg=" + id,
-                        "/ip4/127.0.0.1/tcp/" + owner.ipfsPort());
-                assertThat(of.rpc("provide/stat")).contains("\"LastReprovideBatchSize\":1,");
+        String cid = owner.ctlWithInput("found by strangers", "add", "-Q", "-")
+                .expectSuccess()
+                .strip();
+        await(
+                "the owner announced it",
+                SEEKER,
+                "routing/findprovs?arg=" + cid,
+                "\"ID\":\"" + ownerNode + "\"}],\"Type\":4");
+        Await.until(
+                "the gateway tells it too",
+                LIMIT,
+                () -> {
+                    String found = SEEKER.get("/routing/v1/providers/" + cid);
+                    return found.contains("\"Providers\":[{\"Schema\":\"peer\",\"ID\":\"" + ownerNode + "\"")
+                            ? ""
+                            : found;
+                },
+                seeker::log);
+        await(
+                "where the owner is",
+                SEEKER,
+                "routing/findpeer?arg=" + ownerNode,
+                "/ip4/127.0.0.1/tcp/" + owner.ipfsPort());
+        assertThat(OWNER.rpc("provide/stat")).contains("\"LastReprovideBatchSize\":1,");
 
-                seeker.ctl("pin", "add", "--wait", cid).expectSuccess();
-                assertThat(seeker.ctl("status", cid).out()).contains("PINNED");
-            }
+        seeker.ctl("pin", "add", "--wait", cid).expectSuccess();
+        assertThat(seeker.ctl("status", cid).out()).contains("PINNED");
+    }
+
+    /** Uses the seeker, because the other case counts what the owner provides. */
+    @Test
+    void aDnsLinkIsPinnedReadAndFollowedWithoutKubo() throws Exception {
+        assumeTrue(DnsServer.isInstalled(), "dnsmasq is not installed");
+        String template = seeker.ctl("follower-template").expectSuccess();
+        String cid = seeker.ctlWithInput(template, "add", "-Q", "-")
+                .expectSuccess()
+                .strip();
+        String name = rpc(SEEKER.rpc(), "name/publish?allow-offline=true&arg=" + cid)
+                .path("Name")
+                .asText();
+        dns.dnsLink("cluster.test", "/ipns/" + name)
+                .txt("_dnslink.two.test", "dnslink=/ipfs/" + cid, "dnslink=/ipfs/bafkqaaa")
+                .start();
+
+        assertThat(seeker.ctl("cat", "/ipns/cluster.test").expectSuccess()).isEqualTo(template);
+        assertThat(seeker.ctl("pin", "add", "--name", "by-name", "/ipns/cluster.test")
+                        .expectSuccess())
+                .contains(cid);
+        assertThat(dns.queries("_dnslink.cluster.test")).isOne();
+        assertThat(seeker.ctl("pin", "add", "/ipns/two.test").toString()).contains("has 2 DNSLinks");
+        assertThat(seeker.ctl("get", "/ipns/none.test").toString()).contains("has no TXT record");
+
+        String node = "/ip4/127.0.0.1/tcp/" + seeker.ipfsPort() + "/p2p/"
+                + rpc(SEEKER.rpc(), "id").path("ID").asText();
+        follow(node, "pinned               " + cid + " by-name");
+        assertThat(seeker.ctl("pin", "rm", "/ipns/" + name).expectSuccess()).contains(cid);
+    }
+
+    private static JsonNode rpc(int port, String command) throws Exception {
+        Rest.Answer answer = Rest.send("POST", port, "/api/v0/" + command);
+        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        return RunningNode.JSON.readTree(answer.body());
+    }
+
+    /** The follower gets the DNSLink from DNS, the record from the DHT and the template by bitswap. */
+    private static void follow(String bootstrap, String expectedLine) throws IOException {
+        Map<String, String> environment = Map.of(
+                "IPFS_CLUSTER_PATH",
+                folder.resolve("followed").toString(),
+                "CLUSTER_EMBEDDED_ROUTING",
+                "dhtclient",
+                "CLUSTER_EMBEDDED_ROUTINGBOOTSTRAP",
+                bootstrap,
+                "CLUSTER_EMBEDDED_LISTENMULTIADDRESSES",
+                "/ip4/127.0.0.1/tcp/0",
+                "CLUSTER_EMBEDDED_PORTMAPPING",
+                "false",
+                "CLUSTER_LISTENMULTIADDRESS",
+                "/ip4/127.0.0.1/tcp/0",
+                "CLUSTER_MDNSINTERVAL",
+                "0s",
+                "CLUSTER_PORTMAPPING",
+                "false",
+                DnsServer.VARIABLE,
+                dns.address());
+        assertThat(Program.ours(environment, folder, FOLLOW, "theirs", "init", "--ipfs", "embedded", "cluster.test")
+                        .expectSuccess())
+                .contains("will fetch the configuration from /ipns/cluster.test");
+        assertThat(folder.resolve("followed/theirs/local.json"))
+                .content()
+                .contains(bootstrap)
+                .doesNotContain("libp2p.io");
+        try (ForeignProcess running =
+                ForeignProcess.start(folder, environment, List.of(Program.named(FOLLOW), "theirs", "run"))) {
+            PeerStarts.record();
+            Path socket = folder.resolve("followed/theirs/api-socket");
+            Await.until(
+                    "the follower has the pin",
+                    Duration.ofSeconds(60),
+                    () -> Files.exists(socket)
+                                    && Program.ours(environment, folder, FOLLOW, "theirs", "list")
+                                            .out()
+                                            .contains(expectedLine)
+                            ? ""
+                            : "not yet",
+                    running::log);
         }
     }
 }
