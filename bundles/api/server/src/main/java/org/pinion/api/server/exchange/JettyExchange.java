@@ -284,7 +284,7 @@ public final class JettyExchange implements Exchange {
     /** Ends the response after the last write. */
     public void finish(Callback callback) {
         unwatch();
-        writer.finish(callback);
+        writer.finish(callback, upload);
     }
 
     /** Ends the response in a way that every HTTP client reports as an error. */

@@ -142,6 +142,9 @@ public final class ResponseWriter implements AutoCloseable {
         boolean first = !headSent;
         sendHead();
         whole = first && isAll(data);
+        if (whole && upload == null) {
+            discardBody();
+        }
         lastWrite = send(whole, data);
         return lastWrite;
     }
@@ -187,8 +190,27 @@ public final class ResponseWriter implements AutoCloseable {
         trailers.clear();
     }
 
-    /** Ends the response after the last write. */
-    void finish(Callback callback) {
+    /**
+     * Discards a request body that the handler has not read. If some of it is still to come, Jetty closes the connection after the
+     * response. The head has to say so, or the client would send its next request there and lose it.
+     */
+    private void discardBody() {
+        if (request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1
+                && (request.getLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING))
+                && !request.consumeAvailable()) {
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+        }
+    }
+
+    /**
+     * Ends the response after the last write.
+     *
+     * @param upload null if the handler has not begun to read the request body
+     */
+    void finish(Callback callback, @Nullable UploadProgress upload) {
+        if (!headSent && upload == null) {
+            discardBody();
+        }
         committed = true;
         HeldResponse holding = headSent ? null : held;
         sendHead();
