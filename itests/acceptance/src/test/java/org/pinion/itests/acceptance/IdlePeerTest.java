@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -58,8 +60,17 @@ class IdlePeerTest {
     private static final Pattern UNUSED_JOB = Pattern.compile(
             "(audit|denylist|invitations|keyring|kuborpc|names|quotas|rebalance|requests|trash|users|webhooks)\\.");
 
+    /** Of some 7,000 classes; those whose format or place no archive takes. */
+    private static final int MAX_FROM_JARS = 200;
+
     @TempDir
     Path folder;
+
+    @BeforeAll
+    static void awaitTheClassArchive(@TempDir Path directory) {
+        Program.ours(Map.of("PINION_WAIT_FOR_ARCHIVE", "1"), directory, "ipfs-cluster-service", "--version")
+                .expectSuccess();
+    }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -105,12 +116,35 @@ class IdlePeerTest {
                             .filter(name -> UNUSED_CLASS.matcher(name).lookingAt())
                             .toList());
 
+            int loadedUntilIdle = Files.readAllLines(classLog).size();
             Await.until(
                     "no unused feature has a timer",
                     Duration.ofSeconds(30),
                     () -> activeJobsOfUnusedFeatures(peer),
                     peer::log);
+
+            if (profile.equals("full")) {
+                int loadedUntilStop = Files.readAllLines(classLog).size();
+                peer.stop();
+                List<String> loaded = new ArrayList<>(Files.readAllLines(classLog));
+                // The requests for the jobs are part of neither the start nor the stop.
+                loaded.subList(loadedUntilIdle, loadedUntilStop).clear();
+                assertFewClassesComeFromJars(loaded);
+            }
         }
+    }
+
+    /** Starts are quick because classes come from the archive that the first use of the programs made. */
+    private static void assertFewClassesComeFromJars(List<String> loaded) {
+        assertThat(loaded).filteredOn(line -> line.startsWith("org.pinion.")).hasSizeGreaterThan(1000);
+        assertThat(loaded)
+                .filteredOn(line -> line.contains("source: jar:") || line.contains("source: file:"))
+                // No archive takes picocli's classes, which are of Java 5.
+                .filteredOn(line -> !line.contains("/info/picocli/"))
+                .hasSizeLessThan(MAX_FROM_JARS);
+        assertThat(loaded)
+                .as("no signed jar is verified")
+                .noneMatch(line -> line.startsWith("sun.security.pkcs.PKCS7 "));
     }
 
     private static void listen(ObjectNode json, String apis) {
