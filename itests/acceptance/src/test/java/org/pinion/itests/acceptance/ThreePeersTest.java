@@ -16,12 +16,12 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +35,13 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Three daemons with embedded IPFS nodes keep one pin set. */
+@UsesSharedCluster
 class ThreePeersTest {
     private static final String UNKNOWN = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
 
@@ -48,19 +51,20 @@ class ThreePeersTest {
     private static TestCluster cluster;
 
     @BeforeAll
-    static void startThreePeers() {
-        cluster = TestCluster.of(3, folder, json -> {});
-        cluster.peer(2).changeConfiguration(json -> {
-            ObjectNode section = json.withObject("/cluster");
-            section.put("disable_repinning", true);
-            section.putObject("backup").put("interval", "1s").put("keep", 2);
-        });
-        cluster.start();
+    static void configureOnePeerDifferently(SharedClusters shared) {
+        cluster = shared.crdt();
+        shell("cluster:config-set cluster.disable_repinning true");
+        shell("cluster:config-set cluster.backup.keep 2");
+        shell("cluster:config-set cluster.backup.interval 1s");
     }
 
     @AfterAll
-    static void endThem() {
-        cluster.close();
+    static void undoTheSettings() {
+        shell("cluster:config-reload --discard");
+    }
+
+    private static void shell(String line) {
+        cluster.peer(2).service("shell", "-c", line).expectSuccess();
     }
 
     @Test
@@ -117,7 +121,7 @@ class ThreePeersTest {
         for (String cid : hopeless) {
             assertThat(cluster.peer(1).post("/pins/" + cid).status()).isEqualTo(200);
         }
-        String cid = add(cluster.peer(0), "is there\n", "--local");
+        String cid = add(cluster.peer(0), "three peers: is there\n", "--local");
         cluster.awaitStatus(cluster.peer(2), cid, "pinned", 3);
         for (String gone : hopeless) {
             assertThat(cluster.peer(1).delete("/pins/" + gone).status()).isEqualTo(200);
@@ -126,7 +130,7 @@ class ThreePeersTest {
 
     @Test
     void unpinningOnOneUnpinsEverywhere() {
-        String cid = add(cluster.peer(0), "soon gone\n");
+        String cid = add(cluster.peer(0), "three peers: soon gone\n");
         cluster.awaitStatus(cluster.peer(0), cid, "pinned", 3);
         cluster.peer(2).ctl("pin", "rm", cid).expectSuccess();
         cluster.awaitStatus(cluster.peer(1), cid, "unpinned", 3);
@@ -137,7 +141,7 @@ class ThreePeersTest {
 
     @Test
     void twoOfThreeGivesTwoAllocationsAndOneRemote() {
-        String cid = add(cluster.peer(0), "two of three\n", "--rmin", "2", "--rmax", "2");
+        String cid = add(cluster.peer(0), "three peers: two of three\n", "--rmin", "2", "--rmax", "2");
         cluster.awaitStatus(cluster.peer(0), cid, "pinned", 2);
         cluster.awaitStatus(cluster.peer(0), cid, "remote", 1);
         assertThat(cluster.peer(1).ctlJson("pin", "ls", cid).path("allocations"))
@@ -153,7 +157,7 @@ class ThreePeersTest {
 
     @Test
     void namesAndMetadataAreKept() {
-        String cid = add(cluster.peer(0), "named\n", "--name", "a name", "--metadata", "kind=text");
+        String cid = add(cluster.peer(0), "three peers: named\n", "--name", "a name", "--metadata", "kind=text");
         JsonNode pin = cluster.peer(0).ctlJson("pin", "ls", cid);
         assertThat(pin.path("name").asText()).isEqualTo("a name");
         assertThat(pin.path("metadata").path("kind").asText()).isEqualTo("text");
@@ -172,24 +176,22 @@ class ThreePeersTest {
 
     @Test
     void copiesOfThePinSetAreMadeAndCanBeImported() throws IOException {
-        String cid = add(cluster.peer(0), "saved\n", "--name", "saved");
+        String cid = add(cluster.peer(0), "three peers: saved\n", "--name", "saved");
         Path copies = cluster.peer(2).folder().resolve("backups");
+        // The backups rotate every second, so the test works on a copy.
+        Path newest = folder.resolve("newest.jsonl.gz");
         Await.until(
                 "a second copy, the newest with the pin",
                 Duration.ofSeconds(30),
                 () -> {
-                    Path newest = copies.resolve("pins.0.jsonl.gz");
-                    String pins = Files.exists(newest) ? unpacked(newest) : "";
+                    Files.copy(copies.resolve("pins.0.jsonl.gz"), newest, StandardCopyOption.REPLACE_EXISTING);
+                    String pins = unpacked(newest);
                     return pins.contains(cid) && Files.exists(copies.resolve("pins.1.jsonl.gz")) ? "" : pins;
                 },
                 cluster::logs);
         assertThat(copies.resolve("pins.2.jsonl.gz")).doesNotExist();
         assertThat(cluster.peer(1)
-                        .ctl(
-                                "state",
-                                "import",
-                                "--dry-run",
-                                copies.resolve("pins.0.jsonl.gz").toString())
+                        .ctl("state", "import", "--dry-run", newest.toString())
                         .expectSuccess())
                 .isNotBlank();
     }
@@ -223,10 +225,10 @@ class ThreePeersTest {
     void contentThatArrivesOnStandardInputIsAdded() {
         List<String> cids = new ArrayList<>();
         cids.add(cluster.peer(0)
-                .ctlWithInput("from stdin\n", "add", "-Q", "-")
+                .ctlWithInput("three peers: from stdin\n", "add", "-Q", "-")
                 .expectSuccess()
                 .strip());
-        cids.add(add(cluster.peer(1), "from stdin\n"));
+        cids.add(add(cluster.peer(1), "three peers: from stdin\n"));
         assertThat(cids.get(0)).isEqualTo(cids.get(1));
     }
 

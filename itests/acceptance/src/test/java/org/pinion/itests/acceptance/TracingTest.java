@@ -15,11 +15,12 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,9 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.OtlpReceiver;
 import org.pinion.itests.testkit.OtlpReceiver.Received;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** One request is one trace, through all peers that work for it. */
+@UsesSharedCluster
 class TracingTest {
     private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -39,36 +43,45 @@ class TracingTest {
     private Path folder;
 
     @Test
-    void aRequestIsFollowedThroughConsensusAndToOtherPeers() throws Exception {
-        try (OtlpReceiver receiver = new OtlpReceiver();
-                TestCluster cluster = TestCluster.of(
-                                2,
-                                folder,
-                                json -> ((ObjectNode) json.at("/observations/tracing"))
-                                        .put("enable_tracing", true)
-                                        .put("sampling_prob", 0)
-                                        .put("otlp_endpoint", receiver.url()))
-                        .start()) {
-            String cid = cluster.peer(0)
-                    .ctlWithInput("content", "add", "-Q", "-")
-                    .expectSuccess()
-                    .strip();
-            Await.until(
-                    "spans of both peers",
-                    PATIENCE,
-                    () -> {
-                        // The APIs respond before the bundle for tracing has started.
-                        ask(cluster, "POST", "/pins/" + cid);
-                        ask(cluster, "GET", "/pins/" + cid);
-                        List<Received> all = receiver.spans();
-                        boolean complete = has(all, "LogPin") && has(all, "Status") && hasCallBetweenPeers(all);
-                        return complete
-                                ? ""
-                                : all.stream().map(Received::name).toList().toString();
-                    },
-                    cluster.peer(0)::log);
-            assertThat(receiver.spans()).allMatch(span -> span.traceId().equals(TRACE));
+    void aRequestIsFollowedThroughConsensusAndToOtherPeers(SharedClusters shared) throws Exception {
+        TestCluster cluster = shared.crdt();
+        try (OtlpReceiver receiver = new OtlpReceiver()) {
+            String tracing = """
+                    {"enable_tracing": true, "sampling_prob": 0, "otlp_endpoint": "%s"}""".formatted(receiver.url());
+            try {
+                onEveryPeer(cluster, "cluster:config-set observations.tracing '" + tracing + "'");
+                assertOneTrace(cluster, receiver);
+            } finally {
+                onEveryPeer(cluster, "cluster:config-reload --discard");
+            }
         }
+    }
+
+    private static void onEveryPeer(TestCluster cluster, String line) {
+        cluster.peers().forEach(peer -> peer.service("shell", "-c", line).expectSuccess());
+    }
+
+    private void assertOneTrace(TestCluster cluster, OtlpReceiver receiver) throws IOException {
+        Path file = Files.writeString(folder.resolve("traced"), "followed by a trace");
+        String cid = cluster.peer(0)
+                .ctl("add", "-Q", file.toString())
+                .expectSuccess()
+                .strip();
+        Await.until(
+                "spans of several peers",
+                PATIENCE,
+                () -> {
+                    // Requests before the exporter has started leave no spans.
+                    ask(cluster, "POST", "/pins/" + cid);
+                    ask(cluster, "GET", "/pins/" + cid);
+                    List<Received> all = receiver.spans();
+                    boolean complete = has(all, "LogPin") && has(all, "Status") && hasCallBetweenPeers(all);
+                    return complete
+                            ? ""
+                            : all.stream().map(Received::name).toList().toString();
+                },
+                cluster.peer(0)::log);
+        assertThat(receiver.spans()).allMatch(span -> span.traceId().equals(TRACE));
     }
 
     private static boolean has(List<Received> all, String name) {
