@@ -110,11 +110,11 @@ class HealingFaultsTest {
                     peer.folder().resolve("peerstore"),
                     addresses.stream().filter(one -> !one.endsWith(peer.id())).toList());
         }
-        ClocksTest.library()
+        FakeTime.library()
                 .ifPresentOrElse(
                         library -> {
-                            ClocksTest.shiftClock(cluster.peer(1), library, "+1h");
-                            ClocksTest.shiftClock(cluster.peer(2), library, "-1h");
+                            FakeTime.shiftClock(cluster.peer(1), library, "+1h");
+                            FakeTime.shiftClock(cluster.peer(2), library, "-1h");
                         },
                         () -> System.out.println("the clocks agree: no libfaketime (Debian: libfaketime)"));
         cluster.start();
@@ -172,7 +172,7 @@ class HealingFaultsTest {
         TestPeer first = cluster.peer(0);
         byte[] bytes = new byte[5_000_000];
         random.nextBytes(bytes);
-        Files.write(first.folder().resolve("sharded"), bytes);
+        Path file = Files.write(first.folder().resolve("sharded"), bytes);
         first.ctl(
                         "add",
                         "-Q",
@@ -181,7 +181,7 @@ class HealingFaultsTest {
                         "--rmin=1",
                         "--rmax=1",
                         "--allocations=" + leaving.id(),
-                        "sharded")
+                        file.toString())
                 .expectSuccess();
         String root = JSON.readTree(first.get("/allocations?filter=meta-pin").body())
                 .path("cid")

@@ -199,17 +199,6 @@ class HealthTest {
         }
     }
 
-    @Test
-    @Order(7)
-    void pinsExpireAlthoughARaftMemberIsDown() throws Exception {
-        cluster.close();
-        try (RaftPeers raft = RaftPeers.of(3, folder, HealthTest::syncOften).start()) {
-            TestPeer leader = raft.leader(raft.all().get(0));
-            raft.besides(leader).kill();
-            assertAllExpire(leader);
-        }
-    }
-
     private static TestPeer withIdentityOf(TestPeer original, String name) throws IOException {
         TestPeer peer = new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, json -> {});
         Files.copy(

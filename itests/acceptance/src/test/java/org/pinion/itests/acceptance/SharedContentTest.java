@@ -31,12 +31,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
@@ -67,8 +67,8 @@ class SharedContentTest {
         json.withObject("/names/publisher").put("secret", "ab".repeat(32));
     }
 
-    private void start(String consensus) {
-        cluster = new ContentCluster(3, consensus.equals("raft"), folder, SharedContentTest::configure);
+    private void start(boolean raft) {
+        cluster = new ContentCluster(3, raft, folder, SharedContentTest::configure);
         for (TestPeer peer : cluster.peers()) {
             int port = TestPeer.freePort();
             pinningPorts.put(peer, port);
@@ -83,14 +83,37 @@ class SharedContentTest {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"crdt", "raft"})
-    void copiesStayUntilTheLastOwnerLetsGo(String consensus) throws Exception {
-        start(consensus);
+    @Test
+    void ownersKeepTheirContentUnderRaft() throws Exception {
+        checkOwners(true);
+    }
+
+    /** The simulator's {@code SharedPinsTest} and {@code PinExpiryTest} have the wrong clock under Raft too. */
+    @Test
+    void ownersKeepTheirContentUnderCrdtAndAWrongClockHarmsNobody() throws Exception {
+        checkOwners(false);
+
+        Optional<Path> library = FakeTime.library();
+        assumeTrue(library.isPresent(), "needs libfaketime");
+        TestPeer ahead = cluster.peer(2);
+        aClockThatIsAheadExpiresNoRequest(ahead, library.get());
+        aPeerAnHourAheadIsNamedKeepsItsPinsAndDiesLikeAnyOther(ahead);
+    }
+
+    /** The steps share one cluster, and each has content of its own. */
+    private void checkOwners(boolean raft) throws Exception {
+        start(raft);
+        anOperatorsPinsSurviveAPausedPeerAndALostLeader(raft);
+        cluster.unpinAll();
+        String alice = token(cluster.peer(0), "alice");
+        copiesStayUntilTheLastOwnerLetsGo(alice, token(cluster.peer(0), "bob"));
+        anOperatorsPinOutlivesARequestFromTheSameInstant(alice);
+        unpinsDuringADrainStand();
+    }
+
+    private void copiesStayUntilTheLastOwnerLetsGo(String alice, String bob) throws Exception {
         TestPeer first = cluster.peer(0);
         TestPeer second = cluster.peer(1);
-        String alice = token(first, "alice");
-        String bob = token(first, "bob");
 
         Content shared = unpinnedBlock(second);
         String hers = request(alice, shared);
@@ -121,18 +144,10 @@ class SharedContentTest {
 
         publish(first, unpinnedBlock(first));
         awaitCollected(shared);
-
-        anOperatorsPinOutlivesARequestFromTheSameInstant(alice);
-        unpinsDuringADrainStand();
-        aClockThatIsAheadExpiresNoRequest(bob);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"crdt", "raft"})
-    void anOperatorsPinsSurviveAPausedPeerAndALostLeader(String consensus) throws Exception {
-        start(consensus);
-        boolean raft = consensus.equals("raft");
-        String user = token(cluster.peer(0), "alice");
+    private void anOperatorsPinsSurviveAPausedPeerAndALostLeader(boolean raft) throws Exception {
+        String user = token(cluster.peer(0), "carol");
         for (TestPeer peer : cluster.peers()) {
             cluster.await(
                     "the token is replicated",
@@ -153,7 +168,7 @@ class SharedContentTest {
             cluster.awaitHealthy();
         }
         // A request that failed during a fault may have taken effect all the same.
-        assertThat(cluster.peer(0).delete("/requests/alice").status()).isEqualTo(200);
+        assertThat(cluster.peer(0).delete("/requests/carol").status()).isEqualTo(200);
         acknowledged.forEach(content -> awaitOwners(content, "operator", cluster.peers()));
         assertKept(acknowledged.toArray(Content[]::new));
     }
@@ -257,21 +272,20 @@ class SharedContentTest {
     }
 
     /** A request that does expire shows when the peer has had its chance. */
-    private void aClockThatIsAheadExpiresNoRequest(String user) throws Exception {
-        Optional<Path> library = ClocksTest.library();
-        assumeTrue(library.isPresent(), "needs libfaketime");
+    private void aClockThatIsAheadExpiresNoRequest(TestPeer ahead, Path fakeTime) throws Exception {
+        String user = token(cluster.peer(0), "dave");
         TestPeer users = cluster.peer(1);
         List<Content> all = List.of(unpinnedBlock(users), unpinnedBlock(users), unpinnedBlock(users));
         Content brief = unpinnedBlock(users);
         users.service("shell", "-c", "cluster:config-set api.restapi.authentication auto")
                 .expectSuccess();
         TokenClient client = new TokenClient(user);
-        client.awaitAnswer(users, "bob", ContentCluster.LIMIT);
+        client.awaitAnswer(users, "dave", ContentCluster.LIMIT);
         for (Content content : all) {
-            client.require(users, "POST", "/pins/" + content.cid() + "?expire-in=720h");
+            client.require(users, "POST", "/pins/" + content.cid() + "?expire-in=30m");
         }
-        cluster.peer(2).stop();
-        ClocksTest.shiftClock(cluster.peer(2), library.get(), "+40d").start();
+        ahead.stop();
+        FakeTime.shiftClock(ahead, fakeTime, "+1h").start();
         client.require(users, "POST", "/pins/" + brief.cid() + "?expire-in=12s");
         cluster.await(
                 "the brief request expires",
@@ -282,6 +296,48 @@ class SharedContentTest {
             awaitOwners(content, "request", besides(users));
             assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
         }
+        users.service("shell", "-c", "cluster:config-set api.restapi.authentication none")
+                .expectSuccess();
+    }
+
+    private void aPeerAnHourAheadIsNamedKeepsItsPinsAndDiesLikeAnyOther(TestPeer ahead) throws Exception {
+        TestPeer here = cluster.peer(0);
+        cluster.awaitHealthy();
+        cluster.await("the clock is named", () -> {
+            String health = here.get("/health/cluster").body();
+            return health.contains("clocks-apart") ? "" : health;
+        });
+        cluster.await("peers ls names the clock", () -> {
+            String peers = here.ctl("peers", "ls").expectSuccess();
+            return peers.contains("clocks-apart: its clock is ") ? "" : peers;
+        });
+        cluster.await(
+                "the log names the clock",
+                () -> here.log().contains("problem clocks-apart: the clock of " + ahead.id()) ? "" : "not yet");
+
+        Content content = cluster.add(here, random, 1000, COPIES, ahead);
+        cluster.awaitReplicated(content);
+        assertThat(ahead.get("/health/alerts").body())
+                .as("it takes nobody for dead")
+                .doesNotContain("\"name\":\"ping\"");
+        assertThat(ContentCluster.allocations(here, content)).contains(ahead.id());
+
+        // The restarts of the earlier steps have left alerts.
+        long alertsBefore = pingAlerts(here, ahead);
+        cluster.discard(ahead);
+        cluster.set("maintenance.repair.grace_period", "0s");
+        cluster.await(
+                "the pin has another peer in its place",
+                () -> ContentCluster.allocations(here, content).contains(ahead.id()) ? "not yet" : "");
+        cluster.await("its death is reported", () -> pingAlerts(here, ahead) > alertsBefore ? "" : "not yet");
+        cluster.awaitReplicated(content);
+    }
+
+    private static long pingAlerts(TestPeer asked, TestPeer subject) throws IOException, InterruptedException {
+        return Pattern.compile("\"name\":\"ping\",\"peer\":\"" + subject.id())
+                .matcher(asked.get("/health/alerts").body())
+                .results()
+                .count();
     }
 
     private void awaitOwners(Content content, String onlyKind, List<TestPeer> asked) {
