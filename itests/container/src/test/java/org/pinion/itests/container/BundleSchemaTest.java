@@ -27,10 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ComponentBundle;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A running peer follows the schema of a third-party bundle that is installed, updated, broken and removed. */
+@UsesSharedPeers
 class BundleSchemaTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String SOURCE = """
@@ -81,52 +81,47 @@ class BundleSchemaTest {
     Path folder;
 
     @Test
-    void theSchemaOfABundleInDeployAppliesWithoutARestart() throws Exception {
+    void theSchemaOfABundleInDeployAppliesWithoutARestart(SharedPeers peers) throws Exception {
         String imports = "org.pinion.spi.informer;version=\"[1,2)\"";
         new ComponentBundle("weather", "WeatherInformer", SOURCE, imports, COMPONENT)
                 .write(folder.resolve("weather"), folder.resolve("weather.jar"));
-        try (TestPeer peer = new TestPeer("host", folder.resolve("peer"))) {
-            peer.init(
-                    TestCluster.SECRET,
-                    json -> json.withObject("/informer/weather").put("licence", "hunter2"));
-            peer.start();
+        TestPeer peer = peers.bundleHost();
 
-            deploy(peer, SCHEMA.formatted(""));
-            awaitWeather(peer, "sunny/null/null");
-            Program.Result refused = PeerShell.run(peer, "cluster:config-set informer.weather.sky banana");
-            assertThat(refused.exitCode()).isEqualTo(1);
-            assertThat(refused.err() + refused.out()).contains("informer.weather.sky", "must be sunny or cloudy");
+        deploy(peer, SCHEMA.formatted(""));
+        awaitWeather(peer, "sunny/null/null");
+        Program.Result refused = PeerShell.run(peer, "cluster:config-set informer.weather.sky banana");
+        assertThat(refused.exitCode()).isEqualTo(1);
+        assertThat(refused.err() + refused.out()).contains("informer.weather.sky", "must be sunny or cloudy");
 
-            deploy(
-                    peer,
-                    SCHEMA.formatted("\"wind\": {\"type\": \"integer\", \"default\": 3, \"description\": \"Wind.\"},"));
-            awaitWeather(peer, "sunny/3/null");
+        deploy(
+                peer,
+                SCHEMA.formatted("\"wind\": {\"type\": \"integer\", \"default\": 3, \"description\": \"Wind.\"},"));
+        awaitWeather(peer, "sunny/3/null");
 
-            deploy(peer, SCHEMA.formatted("\"wind\": {\"type\": \"breeze\"},"));
-            Await.until(
-                    "the log names the jar and the cause",
-                    LIMIT,
-                    () -> peer.log().lines().anyMatch(line -> line.contains("weather.jar") && line.contains("breeze"))
-                            ? ""
-                            : "not yet",
-                    peer::log);
+        deploy(peer, SCHEMA.formatted("\"wind\": {\"type\": \"breeze\"},"));
+        Await.until(
+                "the log names the jar and the cause",
+                LIMIT,
+                () -> peer.log().lines().anyMatch(line -> line.contains("weather.jar") && line.contains("breeze"))
+                        ? ""
+                        : "not yet",
+                peer::log);
 
-            Files.delete(peer.folder().resolve("deploy/weather.jar"));
-            Await.until(
-                    "the bundle is uninstalled",
-                    LIMIT,
-                    () -> {
-                        var row = ComponentRows.of(peer).row("informer", "weather");
-                        return row.path("bundle").asText().isEmpty() ? "" : row.toString();
-                    },
-                    peer::log);
-            String shown = peer.service(
-                            "shell",
-                            "-c",
-                            "cluster:config-show informer.weather; config:list '(service.pid=org.pinion.informer.weather)'")
-                    .expectSuccess();
-            assertThat(shown).contains("\"wind\": 3", "wind = 3").doesNotContain("hunter2");
-        }
+        Files.delete(peer.folder().resolve("deploy/weather.jar"));
+        Await.until(
+                "the bundle is uninstalled",
+                LIMIT,
+                () -> {
+                    var row = ComponentRows.of(peer).row("informer", "weather");
+                    return row.path("bundle").asText().isEmpty() ? "" : row.toString();
+                },
+                peer::log);
+        String shown = peer.service(
+                        "shell",
+                        "-c",
+                        "cluster:config-show informer.weather; config:list '(service.pid=org.pinion.informer.weather)'")
+                .expectSuccess();
+        assertThat(shown).contains("\"wind\": 3", "wind = 3").doesNotContain(SharedPeers.WEATHER_LICENCE);
     }
 
     private void deploy(TestPeer peer, String schema) throws IOException {

@@ -15,7 +15,6 @@ package org.pinion.itests.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,6 +35,7 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The codec of {@code docs/extend/bundles.md}, as a bundle that joins and leaves a running peer. */
+@UsesSharedPeers
 class DropInCodecTest {
     private static final String COMPONENT = """
             <?xml version="1.0" encoding="UTF-8"?>
@@ -48,7 +48,7 @@ class DropInCodecTest {
     @TempDir
     Path folder;
 
-    private final int rpcPort = TestPeer.freePort();
+    private int rpcPort;
     private final Block leaf = block(Cid.RAW, "leaf".getBytes(StandardCharsets.UTF_8));
     private final Block root = block(0x300001, leaf.cid().bytes());
 
@@ -57,36 +57,33 @@ class DropInCodecTest {
     }
 
     @Test
-    void itsBlocksArePinnedWhileItIsThereAndKeptWhenItIsGone() throws Exception {
-        try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
-            peer.init("", json -> {
-                ((ObjectNode) json.get("cluster")).put("secret", "");
-                ((ObjectNode) json.get("api"))
-                        .putObject("kuborpc")
-                        .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort);
-            });
-            Path deploy = Files.createDirectories(peer.folder().resolve("deploy"));
-            Path hidden = bundle(deploy.resolve(".pointer.jar"));
-            peer.start();
+    void itsBlocksArePinnedWhileItIsThereAndKeptWhenItIsGone(SharedPeers peers) throws Exception {
+        TestPeer peer = peers.bundleHost();
+        rpcPort = peer.port("kuborpc");
+        Path deploy = Files.createDirectories(peer.folder().resolve("deploy"));
+        Path hidden = bundle(deploy.resolve(".pointer.jar"));
 
-            String pin = "/pins/" + root.cid();
-            assertThat(peer.post(pin).status()).isEqualTo(200);
-            await(peer, () -> peer.get(pin), "unknown codec 0x300001");
+        String pin = "/pins/" + root.cid();
+        String here = "?replication-min=1&replication-max=1&user-allocations=" + peer.id();
+        assertThat(peer.post(pin + here).status()).isEqualTo(200);
+        await(peer, () -> peer.get(pin), "unknown codec 0x300001");
 
-            Path dropped = Files.move(hidden, deploy.resolve("pointer.jar"), StandardCopyOption.ATOMIC_MOVE);
-            Request encode = () -> rpc("dag/get?output-codec=pointer&arg=" + inlineLink());
-            await(peer, encode, "\u0001U");
-            peer.ctl("add", "--format", "car", "--no-pin", car().toString()).expectSuccess();
-            assertThat(peer.post(pin + "/recover").status()).isEqualTo(200);
-            await(peer, () -> peer.get(pin), "\"pinned\"");
-            assertThat(rpc("refs?arg=" + root.cid()).body()).contains(leaf.cid().toString());
-            assertThat(rpc("dag/get?arg=" + root.cid()).body()).isEqualTo("{\"/\":\"" + leaf.cid() + "\"}");
+        Path dropped = Files.move(hidden, deploy.resolve("pointer.jar"), StandardCopyOption.ATOMIC_MOVE);
+        Request encode = () -> rpc("dag/get?output-codec=pointer&arg=" + inlineLink());
+        await(peer, encode, "\u0001U");
+        peer.ctl("add", "--local", "--format", "car", "--no-pin", car().toString()).expectSuccess();
+        assertThat(peer.post(pin + "/recover").status()).isEqualTo(200);
+        await(peer, () -> peer.get(pin), "\"pinned\"");
+        assertThat(rpc("refs?arg=" + root.cid()).body()).contains(leaf.cid().toString());
+        assertThat(rpc("dag/get?arg=" + root.cid()).body()).isEqualTo("{\"/\":\"" + leaf.cid() + "\"}");
 
-            Files.delete(dropped);
-            await(peer, encode, "unknown multicodec");
-            assertThat(rpc("repo/gc").body()).contains("unknown codec 0x300001");
-            assertThat(rpc("block/get?offline=true&arg=" + leaf.cid()).body()).isEqualTo("leaf");
-        }
+        Files.delete(dropped);
+        await(peer, encode, "unknown multicodec");
+        assertThat(rpc("repo/gc").body()).contains("unknown codec 0x300001");
+        assertThat(rpc("block/get?offline=true&arg=" + leaf.cid()).body()).isEqualTo("leaf");
+
+        // The pin would stop every later garbage collection of the shared peer.
+        assertThat(peer.delete(pin).status()).isEqualTo(200);
     }
 
     /** A dag-json block inside its CID, whose value is a link to the leaf. */

@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aQute.bnd.osgi.Builder;
 import aQute.bnd.osgi.Jar;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -40,13 +39,13 @@ import org.pinion.client.DocumentCalls;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.json.document.Document;
 import org.pinion.json.model.jobs.JobListing;
 import org.pinion.json.model.jobs.JobState;
 
 /** The samples {@code greeter} and {@code notices} join and leave a running peer, and are used by HTTP, ctl and the shell. */
+@UsesSharedPeers
 class DropInEndpointTest {
     private static final Path SAMPLE = Path.of("samples/greeter");
     private static final Path SOURCE = SAMPLE.resolve("src/main/java/org/example/greeter/Greeter.java");
@@ -56,67 +55,71 @@ class DropInEndpointTest {
     Path folder;
 
     @Test
-    void itsEndpointCommandSettingAndEventWork() throws Exception {
-        try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
-            peer.init(TestCluster.SECRET, json -> ((ObjectNode) json.get("api")).putObject("greeter"));
-            Path deploy = Files.createDirectories(peer.folder().resolve("deploy"));
-            Path hidden = bundle("greeter", SOURCE, deploy.resolve(".greeter.jar"));
-            peer.start();
-            assertThat(peer.post("/greetings/Ada").status()).isEqualTo(404);
+    void itsEndpointCommandSettingAndEventWork(SharedPeers peers) throws Exception {
+        TestPeer peer = peers.bundleHost();
+        Path deploy = Files.createDirectories(peer.folder().resolve("deploy"));
+        Path hidden = bundle("greeter", SOURCE, deploy.resolve(".greeter.jar"));
+        assertThat(peer.post("/greetings/Ada").status()).isEqualTo(404);
 
-            Path dropped = Files.move(hidden, deploy.resolve("greeter.jar"), StandardCopyOption.ATOMIC_MOVE);
-            awaitGreeting(peer, "{\"text\":\"Hello, Ada\"}");
-            assertThat(peer.get("/openapi.json").body()).contains("/greetings/{name}");
-            assertThat(firstEvent(peer)).contains("\"message\":\"Hello, Ada\"");
+        Path dropped = Files.move(hidden, deploy.resolve("greeter.jar"), StandardCopyOption.ATOMIC_MOVE);
+        awaitGreeting(peer, "{\"text\":\"Hello, Ada\"}");
+        assertThat(peer.get("/openapi.json").body()).contains("/greetings/{name}");
+        assertThat(firstEvent(peer)).contains("\"message\":\"Hello, Ada\"");
 
-            assertThat(peer.ctl("greet", "--times", "2", "Ada").expectSuccess()).isEqualTo("Hello, Hello, Ada\n");
-            Program.Result refused = peer.ctl("greet", "nobody");
-            assertThat(refused.exitCode()).isNotZero();
-            assertThat(refused.out() + refused.err()).contains("nobody is not here");
+        assertThat(peer.ctl("greet", "--times", "2", "Ada").expectSuccess()).isEqualTo("Hello, Hello, Ada\n");
+        Program.Result refused = peer.ctl("greet", "nobody");
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.out() + refused.err()).contains("nobody is not here");
 
-            assertThat(shell(peer, "cluster:config-set api.greeter.salutation Hi; cluster:greet Ada"))
-                    .contains("Hi, Ada");
-            assertThat(eventInTheShell(peer)).contains("greeter.greeted", "Hi, Ada");
+        assertThat(shell(peer, "cluster:config-set api.greeter.salutation Hi; cluster:greet Ada"))
+                .contains("Hi, Ada");
+        assertThat(eventInTheShell(peer)).contains("greeter.greeted", "Hi, Ada");
 
-            Files.delete(dropped);
-            awaitGreeting(peer, "not found");
-            assertThat(peer.get("/commands").body()).doesNotContain("greet");
-            assertThat(peer.ctl("greet", "Ada").exitCode()).isEqualTo(3);
-            Program.Result gone = PeerShell.run(peer, "cluster:greet Ada");
-            assertThat(gone.exitCode()).isEqualTo(2);
-        }
+        Files.delete(dropped);
+        awaitGreeting(peer, "not found");
+        assertThat(peer.get("/commands").body()).doesNotContain("greet");
+        assertThat(peer.ctl("greet", "Ada").exitCode()).isEqualTo(3);
+        Program.Result gone = PeerShell.run(peer, "cluster:greet Ada");
+        assertThat(gone.exitCode()).isEqualTo(2);
     }
 
     @Test
-    void itsJobTableAndViewWorkAndTheJavaClientReadsItsDocuments() throws Exception {
+    void itsJobTableAndViewWorkAndTheJavaClientReadsItsDocuments(SharedPeers peers) throws Exception {
         record Notice(String text) implements Document {}
-        try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
-            peer.init(TestCluster.SECRET, json -> {});
-            Path jar = Files.createDirectories(peer.folder().resolve("deploy")).resolve("notices.jar");
-            bundle("notices", Path.of("samples/notices/src/main/java/org/example/notices/Notices.java"), jar);
-            peer.start();
-            try (ClusterClient client =
-                    new ClusterClient(ClientSettings.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/" + peer.apiPort())))) {
-                DocumentCalls calls = client.documents();
-                peer.ctl("jobs", "pause", "notices.expiry").expectSuccess();
-                peer.ctl("notices", "post", "--seconds", "0", "old").expectSuccess();
-                assertThat(calls.call("POST", "/notices/new", Notice.class).text())
-                        .isEqualTo("new");
-                assertThat(peer.ctl("jobs").expectSuccess()).containsPattern("notices.expiry +peer +paused");
-                assertThat(calls.stream("GET", "/notices", Notice.class).take(9))
-                        .hasSize(2);
+        TestPeer peer = peers.bundleHost();
+        Path deploy = Files.createDirectories(peer.folder().resolve("deploy"));
+        Path source = Path.of("samples/notices/src/main/java/org/example/notices/Notices.java");
+        Path jar = Files.move(bundle("notices", source, deploy.resolve(".notices.jar")), deploy.resolve("notices.jar"));
+        Await.until(
+                "the sample's command and job are there",
+                LIMIT,
+                () -> peer.ctl("notices", "ls").exitCode() == 0
+                                && peer.get("/jobs").body().contains("notices.expiry")
+                        ? ""
+                        : "not yet",
+                peer::log);
+        try (ClusterClient client =
+                new ClusterClient(ClientSettings.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/" + peer.apiPort())))) {
+            DocumentCalls calls = client.documents();
+            peer.ctl("jobs", "pause", "notices.expiry").expectSuccess();
+            peer.ctl("notices", "post", "--seconds", "0", "old").expectSuccess();
+            assertThat(calls.call("POST", "/notices/new", Notice.class).text())
+                    .isEqualTo("new");
+            assertThat(peer.ctl("jobs").expectSuccess())
+                    .containsPattern("notices.expiry +" + peer.name() + " +paused");
+            assertThat(calls.stream("GET", "/notices", Notice.class).take(9))
+                    .hasSize(2);
 
-                peer.ctl("jobs", "resume", "notices.expiry").expectSuccess();
-                awaitProgress(peer, calls, List.of("1 posted"));
-                assertThat(peer.ctl("notices", "ls").expectSuccess()).isEqualTo("new\n");
-                assertThat(peer.get("/ui/api/views").body()).contains("notices.js");
-                assertThat(peer.get("/ui/notices/notices.js").body()).contains("Nothing is posted");
+            peer.ctl("jobs", "resume", "notices.expiry").expectSuccess();
+            awaitProgress(peer, calls, List.of("1 posted"));
+            assertThat(peer.ctl("notices", "ls").expectSuccess()).isEqualTo("new\n");
+            assertThat(peer.get("/ui/api/views").body()).contains("notices.js");
+            assertThat(peer.get("/ui/notices/notices.js").body()).contains("Nothing is posted");
 
-                Files.delete(jar);
-                awaitProgress(peer, calls, List.of());
-                assertThat(peer.get("/ui/api/views").body()).doesNotContain("notices.js");
-                assertThat(peer.get("/ui/notices/notices.js").status()).isEqualTo(404);
-            }
+            Files.delete(jar);
+            awaitProgress(peer, calls, List.of());
+            assertThat(peer.get("/ui/api/views").body()).doesNotContain("notices.js");
+            assertThat(peer.get("/ui/notices/notices.js").status()).isEqualTo(404);
         }
     }
 
@@ -125,7 +128,8 @@ class DropInEndpointTest {
                 "the progress of the sample's job is " + expected,
                 LIMIT,
                 () -> {
-                    List<String> progress = calls.call("GET", "/jobs", JobListing.class).peers().get(0).jobs().stream()
+                    List<String> progress = calls.call("GET", "/jobs", JobListing.class).peers().stream()
+                            .flatMap(member -> member.jobs().stream())
                             .filter(job -> job.name().equals("notices.expiry"))
                             .map(JobState::progress)
                             .toList();

@@ -27,6 +27,7 @@ import org.pinion.itests.testkit.ComponentBundle;
 import org.pinion.itests.testkit.TestCluster;
 
 /** Somebody else's component, written against the contracts alone, joins and leaves a running peer. */
+@UsesSharedPeers
 class DropInInformerTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String SOURCE = """
@@ -67,37 +68,36 @@ class DropInInformerTest {
     Path folder;
 
     @Test
-    void anInformerDroppedIntoDeployIsHeardByTheOtherPeersUntilItIsTakenAway() throws Exception {
+    void anInformerDroppedIntoDeployIsHeardByTheOtherPeersUntilItIsTakenAway(SharedPeers peers) throws Exception {
         Path bundle = bundle();
-        try (TestCluster cluster = TestCluster.of(2, folder, json -> {}).start()) {
-            String id = cluster.peer(0).id();
-            assertThat(cluster.peer(1).get("/monitor/metrics/weather").body()).doesNotContain(id);
+        TestCluster cluster = peers.pair();
+        String id = cluster.peer(0).id();
+        assertThat(cluster.peer(1).get("/monitor/metrics/weather").body()).doesNotContain(id);
 
-            Path deploy = Files.createDirectories(cluster.peer(0).folder().resolve("deploy"));
-            Path hidden = Files.copy(bundle, deploy.resolve(".weather.jar"));
-            Path dropped = Files.move(hidden, deploy.resolve("weather.jar"), StandardCopyOption.ATOMIC_MOVE);
-            Await.until(
-                    "peer 1 hears the weather of peer 0",
-                    LIMIT,
-                    () -> {
-                        String metrics =
-                                cluster.peer(1).get("/monitor/metrics/weather").body();
-                        return metrics.contains(id) && metrics.contains("sunny") ? "" : metrics;
-                    },
-                    cluster::logs);
+        Path deploy = Files.createDirectories(cluster.peer(0).folder().resolve("deploy"));
+        Path hidden = Files.copy(bundle, deploy.resolve(".weather.jar"));
+        Path dropped = Files.move(hidden, deploy.resolve("weather.jar"), StandardCopyOption.ATOMIC_MOVE);
+        Await.until(
+                "peer 1 hears the weather of peer 0",
+                LIMIT,
+                () -> {
+                    String metrics =
+                            cluster.peer(1).get("/monitor/metrics/weather").body();
+                    return metrics.contains(id) && metrics.contains("sunny") ? "" : metrics;
+                },
+                cluster::logs);
 
-            Files.delete(dropped);
-            Await.until(
-                    "peer 1 hears no weather any more",
-                    LIMIT,
-                    () -> {
-                        String metrics =
-                                cluster.peer(1).get("/monitor/metrics/weather").body();
-                        return metrics.contains(id) ? metrics : "";
-                    },
-                    cluster::logs);
-            cluster.awaitAllPeersSeenBy(cluster.peer(1));
-        }
+        Files.delete(dropped);
+        Await.until(
+                "peer 1 hears no weather any more",
+                LIMIT,
+                () -> {
+                    String metrics =
+                            cluster.peer(1).get("/monitor/metrics/weather").body();
+                    return metrics.contains(id) ? metrics : "";
+                },
+                cluster::logs);
+        cluster.awaitAllPeersSeenBy(cluster.peer(1));
     }
 
     private Path bundle() throws IOException {

@@ -20,18 +20,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ComponentBundle;
 
 /** Bundles that fail, dropped into a peer that is ready: it goes on, and says in one line what is wrong. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@UsesSharedPeers
 class FailingBundlesTest {
     private static final String CID = "bafkqaaa";
 
@@ -41,17 +37,11 @@ class FailingBundlesTest {
     private static SwapPeer peer;
 
     @BeforeAll
-    static void start() {
-        peer = new SwapPeer(folder);
-    }
-
-    @AfterAll
-    static void stop() {
-        peer.close();
+    static void start(SharedPeers peers) {
+        peer = new SwapPeer(peers.bundleHost(), folder);
     }
 
     @Test
-    @Order(1)
     void anAllocatorThatThrowsIsListedAndTheOldOneStays() throws Exception {
         Path jar = new BadBundle(folder, "thrower")
                 .ranking(100)
@@ -69,7 +59,6 @@ class FailingBundlesTest {
     }
 
     @Test
-    @Order(2)
     void aBundleWithoutAPackageThatItNeedsIsListed() throws Exception {
         Path jar = new BadBundle(folder, "hermit")
                 .importing("org.nowhere")
@@ -83,7 +72,6 @@ class FailingBundlesTest {
     }
 
     @Test
-    @Order(3)
     void ofTwoAllocatorsTheHigherRankingWinsUntilItGoes() throws Exception {
         Path jar =
                 new BadBundle(folder, "boss").ranking(100).dropInto(peer.peer().folder());
@@ -93,33 +81,39 @@ class FailingBundlesTest {
                 .startsWith("boss of bundle " + boss.path("bundle_id").asText() + " is preferred");
         assertThat(peer.shell("cluster:components")).contains("boss of bundle");
         takeAway(jar, "boss");
-        peer.awaitState("allocator", "balanced", "active");
         assertStillWorks();
     }
 
     @Test
-    @Order(4)
     void threadsThatABundleLeavesBehindAreListedUntilTheyEnd() throws Exception {
+        Path hold = Files.createFile(folder.resolve("hold-leaker"));
         Path jar = new BadBundle(folder, "leaker")
                 .ranking(100)
-                .activating(
-                        "Thread leak = new Thread(() -> { try { Thread.sleep(600000); } catch (InterruptedException e)"
-                                + " { } }, \"left-behind\"); leak.setDaemon(true); leak.start();")
+                .activating("Thread leak = new Thread(() -> { " + waitWhileItExists(hold)
+                        + " }, \"left-behind\"); leak.setDaemon(true); leak.start();")
                 .dropInto(peer.peer().folder());
         peer.awaitState("allocator", "leaker", "active");
         Files.delete(jar);
         JsonNode row = peer.awaitState("bundle", "leaker", "failed");
         assertThat(row.path("reason").asText()).startsWith("it was stopped, but left threads running: left-behind");
         assertStillWorks();
+
+        Files.delete(hold);
+        peer.awaitGone("bundle", "leaker");
     }
 
-    /** The last one: what blocks keeps the watch of the deploy folder from going on. */
+    /** Java source that blocks until the file is deleted. */
+    private static String waitWhileItExists(Path file) {
+        return "while (new java.io.File(\"" + file + "\").exists()) {"
+                + " java.util.concurrent.locks.LockSupport.parkNanos(100_000_000); }";
+    }
+
     @Test
-    @Order(9)
     void anAllocatorThatBlocksIsListedAndTheOldOneStays() throws Exception {
-        new BadBundle(folder, "sleeper")
+        Path hold = Files.createFile(folder.resolve("hold-sleeper"));
+        Path jar = new BadBundle(folder, "sleeper")
                 .ranking(100)
-                .activating("Object never = new Object(); synchronized (never) { never.wait(); }")
+                .activating(waitWhileItExists(hold))
                 .dropInto(peer.peer().folder());
         JsonNode row = peer.awaitState("allocator", "sleeper", "failed");
         assertThat(row.path("reason").asText())
@@ -129,11 +123,15 @@ class FailingBundlesTest {
         assertStillWorks();
         new Swapping(peer, "pintracker", "stateless", "PinTracker is not available").stopAndStart();
         assertStillWorks();
+
+        // A blocked activation also blocks the deploy folder, which other tests need.
+        Files.delete(hold);
+        peer.awaitState("allocator", "sleeper", "active");
+        takeAway(jar, "sleeper");
     }
 
     /** It knows the contract and nothing else; the built-in tracker goes on being asked. */
     @Test
-    @Order(5)
     void aTrackerOfAStrangerGetsThePinsThatAreThereAndThoseThatCome() throws Exception {
         peer.pin(CID);
         String later = "bafkqablmmf2gk4q";
@@ -191,7 +189,6 @@ class FailingBundlesTest {
     }
 
     @Test
-    @Order(6)
     void aSavedErrorPageIsNamedAmongTheComponentsAndInTheLog() throws Exception {
         Path page = Files.writeString(peer.peer().folder().resolve("deploy/page.jar"), "<html>404 Not Found</html>");
         Await.until(
@@ -226,5 +223,6 @@ class FailingBundlesTest {
     private static void takeAway(Path jar, String name) throws IOException {
         Files.delete(jar);
         peer.awaitGone("allocator", name);
+        peer.awaitState("allocator", "balanced", "active");
     }
 }

@@ -15,13 +15,11 @@ package org.pinion.itests.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,72 +28,70 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /** Features are uninstalled and installed in a running peer, from the repository of the distribution. */
+@UsesSharedPeers
 class FeaturesTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String FEATURE = "pinion-api-ipfsproxy";
     private static final String BUNDLE = "org.pinion.api.ipfsproxy";
 
-    @TempDir
-    Path folder;
-
     @Test
-    void aFeatureIsUninstalledAndInstalledAgainWhileNothingElseNoticesIt() throws Exception {
-        int proxy = TestPeer.freePort();
-        try (TestPeer peer = new TestPeer("featured", folder).init(TestCluster.SECRET, json -> proxyAt(json, proxy))) {
-            peer.start();
-            awaitProxy(peer, proxy, true);
-            awaitInstalled(peer, features -> features.contains(FEATURE));
-            Map<String, String> before = ComponentRows.of(peer).startsExceptOf(BUNDLE);
-            List<String> bundles = bundles(peer);
-            assertThat(bundles)
-                    .as("what was not chosen is not started")
-                    .filteredOn(line -> line.matches(".*org\\.pinion\\..*\\.(raft|mvstore|ipfshttp)\\b.*"))
-                    .hasSize(3)
-                    .noneMatch(line -> line.contains("Active"));
-            assertThat(ComponentRows.of(peer)
-                            .row("consensus", "raft")
-                            .path("state")
-                            .asText())
-                    .isEqualTo("off");
+    void aFeatureIsUninstalledAndInstalledAgainWhileNothingElseNoticesIt(SharedPeers peers) throws Exception {
+        TestPeer peer = peers.pair().peer(0);
+        int proxy = peer.port("ipfsproxy");
+        awaitProxy(peer, proxy, true);
+        awaitInstalled(peer, features -> features.contains(FEATURE));
+        Map<String, String> before = ComponentRows.of(peer).startsExceptOf(BUNDLE);
+        List<String> bundles = bundles(peer);
+        assertThat(bundles)
+                .as("what was not chosen is not started")
+                .filteredOn(line -> line.matches(".*org\\.pinion\\..*\\.(raft|mvstore|ipfshttp)\\b.*"))
+                .hasSize(3)
+                .noneMatch(line -> line.contains("Active"));
+        assertThat(ComponentRows.of(peer)
+                        .row("consensus", "raft")
+                        .path("state")
+                        .asText())
+                .isEqualTo("off");
 
-            shell(peer, "feature:uninstall " + FEATURE);
-            awaitProxy(peer, proxy, false);
-            awaitInstalled(peer, features -> !features.contains(FEATURE));
-            assertThat(ComponentRows.of(peer)
-                            .row("api", "ipfsproxy")
-                            .path("reason")
-                            .asText())
-                    .isEqualTo("no bundle provides it; it belongs to the feature " + FEATURE);
-            awaitOthersUnchanged(peer, before, bundles);
-            peer.ctl("pin", "add", "bafkqaaa").expectSuccess();
+        shell(peer, "feature:uninstall " + FEATURE);
+        awaitProxy(peer, proxy, false);
+        awaitInstalled(peer, features -> !features.contains(FEATURE));
+        assertThat(ComponentRows.of(peer)
+                        .row("api", "ipfsproxy")
+                        .path("reason")
+                        .asText())
+                .isEqualTo("no bundle provides it; it belongs to the feature " + FEATURE);
+        awaitOthersUnchanged(peer, before, bundles);
+        peer.ctl("pin", "add", "bafkqaaa").expectSuccess();
 
-            shell(peer, "feature:install " + FEATURE);
-            awaitProxy(peer, proxy, true);
-            awaitInstalled(peer, features -> features.contains(FEATURE));
-            awaitOthersUnchanged(peer, before, bundles);
-            assertThat(ComponentRows.of(peer).startsExceptOf(BUNDLE)).isEqualTo(before);
+        shell(peer, "feature:install " + FEATURE);
+        awaitProxy(peer, proxy, true);
+        awaitInstalled(peer, features -> features.contains(FEATURE));
+        awaitOthersUnchanged(peer, before, bundles);
+        assertThat(ComponentRows.of(peer).startsExceptOf(BUNDLE)).isEqualTo(before);
 
-            assertThat(peer.log()).doesNotContain("FrameworkEvent ERROR");
-            aFeatureThatOthersNeedIsRefusedAsThePageShows(peer);
-            aRemovalOutlastsKarafsCache(peer, proxy);
-        }
+        assertThat(peer.log()).doesNotContain("FrameworkEvent ERROR");
+        aFeatureThatOthersNeedIsRefusedAsThePageShows(peer);
+        aRemovalOutlastsKarafsCache(peer, proxy);
+
+        shell(peer, "feature:install " + FEATURE);
+        awaitProxy(peer, proxy, true);
+        peers.pair().peers().forEach(peers.pair()::awaitAllPeersSeenBy);
     }
 
     /** A proxy that started even for a moment would find its port taken, which ends the peer. */
     private void aRemovalOutlastsKarafsCache(TestPeer peer, int proxy) throws IOException {
         shell(peer, "feature:uninstall " + FEATURE);
         peer.kill();
-        Files.move(peer.folder().resolve("pinion/karaf"), folder.resolve("earlier-karaf"));
+        Files.move(peer.folder().resolve("pinion/karaf"), peer.folder().resolve("earlier-karaf"));
 
         try (ServerSocket taken = new ServerSocket()) {
             taken.bind(new InetSocketAddress("127.0.0.1", proxy));
@@ -156,13 +152,6 @@ class FeaturesTest {
                                             .toList();
                 },
                 peer::log);
-    }
-
-    private static void proxyAt(ObjectNode json, int port) {
-        ((ObjectNode) json.get("api"))
-                .putObject("ipfsproxy")
-                .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port)
-                .put("node_multiaddress", "/ip4/127.0.0.1/tcp/" + TestPeer.freePort());
     }
 
     private static void awaitProxy(TestPeer peer, int port, boolean wanted) {

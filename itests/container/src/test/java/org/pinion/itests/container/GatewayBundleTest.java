@@ -16,7 +16,6 @@ package org.pinion.itests.container;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,50 +24,57 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The gateway while the bundle of the Kubo RPC API or of the denylist is stopped. */
+@UsesSharedPeers
 class GatewayBundleTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String CONTENT = "served by either bundle";
+    private static final String BLOCKED = "blocked by the denylist";
     private static final String UNREACHABLE = "unreachable";
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final int rpcPort = TestPeer.freePort();
-    private final int gatewayPort = TestPeer.freePort();
+
+    private TestPeer peer;
+    private int rpcPort;
+    private int gatewayPort;
+
+    @BeforeEach
+    void choosePeer(SharedPeers peers) {
+        peer = peers.bundleHost();
+        rpcPort = peer.port("kuborpc");
+        gatewayPort = peer.port("gateway");
+    }
 
     @Test
     void eitherApiServesContentWhileTheOtherBundleIsStopped(@TempDir Path folder) throws IOException {
         Cid cid = Cid.v1(Cid.RAW, Multihash.sha256(CONTENT.getBytes(UTF_8)));
         HttpRequest rpc = request("POST", rpcPort, "/api/v0/cat?arg=" + cid);
         HttpRequest gateway = request("GET", gatewayPort, "/ipfs/" + cid + "?filename=a.vtt");
-        try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
-            peer.init(TestCluster.SECRET, json -> {
-                ObjectNode api = (ObjectNode) json.get("api");
-                api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort);
-                api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort);
-            });
-            peer.start();
-            Path file = Files.writeString(folder.resolve("file"), CONTENT);
-            assertThat(peer.ctl("add", "--cid-version", "1", file.toString()).expectSuccess())
-                    .contains(cid.toString());
+        Path file = Files.writeString(folder.resolve("file"), CONTENT);
+        assertThat(peer.ctl("add", "--cid-version", "1", file.toString()).expectSuccess())
+                .contains(cid.toString());
 
-            PeerShell.run(peer, "bundle:stop org.pinion.api.kuborpc").expectSuccess();
-            await(peer, rpc, UNREACHABLE);
-            await(peer, gateway, "text/vtt; charset=utf-8: " + CONTENT);
+        PeerShell.run(peer, "bundle:stop org.pinion.api.kuborpc").expectSuccess();
+        await(rpc, UNREACHABLE);
+        await(gateway, "text/vtt; charset=utf-8: " + CONTENT);
 
-            PeerShell.run(peer, "bundle:stop org.pinion.api.gateway; bundle:start org.pinion.api.kuborpc")
-                    .expectSuccess();
-            await(peer, gateway, UNREACHABLE);
-            await(peer, rpc, "text/plain: " + CONTENT);
-        }
+        PeerShell.run(peer, "bundle:stop org.pinion.api.gateway; bundle:start org.pinion.api.kuborpc")
+                .expectSuccess();
+        await(gateway, UNREACHABLE);
+        await(rpc, "text/plain: " + CONTENT);
+
+        PeerShell.run(peer, "bundle:start org.pinion.api.gateway").expectSuccess();
+        await(gateway, "text/vtt; charset=utf-8: " + CONTENT);
     }
 
     private static HttpRequest request(String method, int port, String path) {
@@ -78,7 +84,7 @@ class GatewayBundleTest {
                 .build();
     }
 
-    private void await(TestPeer peer, HttpRequest request, String expected) {
+    private void await(HttpRequest request, String expected) {
         Await.until(
                 request + " gives " + expected,
                 LIMIT,
@@ -101,46 +107,40 @@ class GatewayBundleTest {
     }
 
     @Test
-    void nothingIsServedWithoutTheDenylistUntilItsGuardIsSwitchedOff(@TempDir Path folder) throws IOException {
-        String cid = Cid.v1(Cid.RAW, Multihash.sha256(CONTENT.getBytes(UTF_8))).toString();
+    void nothingIsServedWithoutTheDenylistUntilItsGuardIsSwitchedOff(@TempDir Path folder, SharedPeers peers)
+            throws IOException {
+        String cid = Cid.v1(Cid.RAW, Multihash.sha256(BLOCKED.getBytes(UTF_8))).toString();
         HttpRequest gateway = request("GET", gatewayPort, "/ipfs/" + cid);
-        try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
-            peer.init(
-                    TestCluster.SECRET,
-                    json -> json.withObject("/api")
-                            .putObject("gateway")
-                            .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort));
-            peer.start();
-            peer.ctl(
-                            "add",
-                            "--cid-version",
-                            "1",
-                            Files.writeString(folder.resolve("file"), CONTENT).toString())
-                    .expectSuccess();
-            peer.ctl("block", "add", cid).expectSuccess();
+        Path file = Files.writeString(folder.resolve("file"), BLOCKED);
+        peer.ctl("add", "--cid-version", "1", file.toString()).expectSuccess();
+        peer.ctl("block", "add", cid).expectSuccess();
 
-            PeerShell.run(peer, "bundle:stop org.pinion.denylist").expectSuccess();
-            awaitResponse(peer, gateway, 503, "guards off denylist");
-            PeerShell.run(peer, "bundle:start org.pinion.denylist").expectSuccess();
-            awaitResponse(peer, gateway, 410, "is blocked");
+        PeerShell.run(peer, "bundle:stop org.pinion.denylist").expectSuccess();
+        awaitResponse(gateway, 503, "guards off denylist");
+        PeerShell.run(peer, "bundle:start org.pinion.denylist").expectSuccess();
+        awaitResponse(gateway, 410, "is blocked");
 
-            PeerShell.run(peer, "bundle:uninstall org.pinion.denylist").expectSuccess();
-            assertThat(peer.stop()).isZero();
-            peer.start();
-            awaitResponse(peer, gateway, 503, "guards off denylist");
-            assertThat(peer.ctl("guards").expectSuccess()).containsPattern("denylist +absent");
-            Await.until(
-                    "the problem is reported",
-                    LIMIT,
-                    () -> peer.log().contains("problem guard-absent") ? "" : "not yet",
-                    peer::log);
+        PeerShell.run(peer, "bundle:uninstall org.pinion.denylist").expectSuccess();
+        assertThat(peer.stop()).isZero();
+        peer.start();
+        awaitResponse(gateway, 503, "guards off denylist");
+        assertThat(peer.ctl("guards").expectSuccess()).containsPattern("denylist +absent");
+        Await.until(
+                "the problem is reported",
+                LIMIT,
+                () -> peer.log().contains("problem guard-absent") ? "" : "not yet",
+                peer::log);
 
-            peer.ctl("guards", "off", "denylist").expectSuccess();
-            awaitResponse(peer, gateway, 200, CONTENT);
-        }
+        peer.ctl("guards", "off", "denylist").expectSuccess();
+        awaitResponse(gateway, 200, BLOCKED);
+
+        String denylist = Program.bundle("org.pinion.denylist").toUri().toString();
+        PeerShell.run(peer, "bundle:install -s " + denylist).expectSuccess();
+        awaitResponse(gateway, 410, "is blocked");
+        peers.pair().peers().forEach(peers.pair()::awaitAllPeersSeenBy);
     }
 
-    private void awaitResponse(TestPeer peer, HttpRequest request, int status, String text) {
+    private void awaitResponse(HttpRequest request, int status, String text) {
         Await.until(
                 request + " gives " + status,
                 LIMIT,

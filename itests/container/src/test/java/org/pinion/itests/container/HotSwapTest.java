@@ -36,46 +36,47 @@ import org.pinion.itests.testkit.TestPeer;
 
 /** In one peer, each type of component is stopped, updated, replaced and put back while pins keep arriving. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@UsesSharedPeers
 class HotSwapTest {
     private static final String SECTION = "## Swap a component while it runs";
-    private static final String NODE_ADDRESS = TeamPeer.address(TestPeer.freePort());
 
     @TempDir
     static Path folder;
 
     private static SwapPeer peer;
+    private static TestPeer node;
 
     @BeforeAll
-    static void start() {
-        peer = new SwapPeer(folder, Map.of("CLUSTER_IPFSHTTP_NODEMULTIADDRESS", NODE_ADDRESS));
+    static void start(SharedPeers peers) {
+        // The Kubo RPC API of a peer of another cluster stands in for Kubo.
+        node = peers.bundleHost();
+        TestPeer swapped = new TestPeer("swap", folder.resolve("peer"))
+                .init(TestCluster.SECRET, json -> {})
+                .with("CLUSTER_IPFSHTTP_NODEMULTIADDRESS", TeamPeer.address(node.port("kuborpc")));
+        peer = new SwapPeer(swapped, folder);
+        swapped.start();
     }
 
     @AfterAll
     static void stop() {
-        peer.close();
+        peer.peer().close();
     }
 
     /** It runs first, because the other node would have to pin everything that the other tests leave. */
     @Test
     @Order(1)
     void pinsKeepArrivingWhileKuboTakesThePlaceOfTheEmbeddedNodeAndBack() {
-        try (TestPeer node = new TestPeer("node", folder.resolve("node"))) {
-            node.init(
-                            TestCluster.SECRET,
-                            json -> json.withObject("/api/kuborpc").put("listen_multiaddress", NODE_ADDRESS))
-                    .start();
-            String nodeId = node.ctlJson("id").path("ipfs").path("id").asText();
-            new Swapping(peer, "ipfsconnector", "embedded", "IpfsConnector is not available").during(() -> {
-                peer.shell("cluster:swap ipfsconnector ipfshttp");
-                peer.awaitState("ipfsconnector", "ipfshttp", "active");
-                assertThat(peer.peer().ctl("id").expectSuccess()).contains("IPFS: " + nodeId);
-                // The last swap needs the port that the one before it has just released.
-                peer.shell("cluster:swap ipfsconnector embedded; cluster:swap ipfsconnector ipfshttp;"
-                        + " cluster:swap ipfsconnector embedded");
-                peer.awaitState("ipfsconnector", "embedded", "active");
-                assertThat(peer.peer().ctl("id").expectSuccess()).doesNotContain(nodeId);
-            });
-        }
+        String nodeId = node.ctlJson("id").path("ipfs").path("id").asText();
+        new Swapping(peer, "ipfsconnector", "embedded", "IpfsConnector is not available").during(() -> {
+            peer.shell("cluster:swap ipfsconnector ipfshttp");
+            peer.awaitState("ipfsconnector", "ipfshttp", "active");
+            assertThat(peer.peer().ctl("id").expectSuccess()).contains("IPFS: " + nodeId);
+            // The last swap needs the port that the one before it has just released.
+            peer.shell("cluster:swap ipfsconnector embedded; cluster:swap ipfsconnector ipfshttp;"
+                    + " cluster:swap ipfsconnector embedded");
+            peer.awaitState("ipfsconnector", "embedded", "active");
+            assertThat(peer.peer().ctl("id").expectSuccess()).doesNotContain(nodeId);
+        });
     }
 
     @Test

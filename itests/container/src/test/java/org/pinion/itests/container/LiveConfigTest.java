@@ -27,7 +27,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +36,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The configuration of a running peer, changed in each of the ways that there are, seen where it counts. */
+@UsesSharedPeers
 class LiveConfigTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String RELOADED = "configuration reloaded";
@@ -49,21 +49,9 @@ class LiveConfigTest {
     private static TestPeer peer;
 
     @BeforeAll
-    static void start() {
-        cluster = TestCluster.of(
-                        2,
-                        folder,
-                        json -> json.withObject("/consensus/crdt")
-                                .put("admit_by_secret", false)
-                                .putArray("trusted_peers")
-                                .add("*"))
-                .start();
+    static void start(SharedPeers peers) {
+        cluster = peers.pair();
         peer = cluster.peer(0);
-    }
-
-    @AfterAll
-    static void end() {
-        cluster.close();
     }
 
     private static Program.Result shell(String line) {

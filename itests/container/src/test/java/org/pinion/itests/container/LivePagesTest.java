@@ -16,6 +16,7 @@ package org.pinion.itests.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,31 +25,27 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Runs every example of the pages about live configuration and hot swap in a peer with default settings. */
+@UsesSharedPeers
 class LivePagesTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
-    private static final int GATEWAY_PORT = TestPeer.freePort();
 
-    @TempDir
-    static Path home;
-
+    private static Path home;
     private static TestPeer peer;
+    private static int gatewayPort;
 
     @BeforeAll
-    static void start() throws IOException {
-        peer = new TestPeer("reader", home.resolve(".ipfs-cluster"))
-                .initUnhurried(TestCluster.SECRET, json -> {})
-                .with("CLUSTER_GATEWAY_HTTPLISTENMULTIADDRESS", "/ip4/127.0.0.1/tcp/" + GATEWAY_PORT);
+    static void deployInformers(SharedPeers peers) throws IOException {
+        peer = peers.single();
+        home = peer.folder().getParent();
+        gatewayPort = peers.gatewayPortOfSingle();
         StationInformer.deploy("weather", true, home, peer.folder().resolve("deploy"));
         StationInformer.deploy("tide", false, home, peer.folder().resolve("deploy"));
-        peer.start();
         Await.until(
                 "the deployed informers are installed",
                 LIMIT,
@@ -60,8 +57,9 @@ class LivePagesTest {
     }
 
     @AfterAll
-    static void stop() {
-        peer.close();
+    static void removeInformers() throws IOException {
+        Files.delete(peer.folder().resolve("deploy/weather.jar"));
+        Files.delete(peer.folder().resolve("deploy/tide.jar"));
     }
 
     private static Program.Result shell(String line) {
@@ -84,7 +82,7 @@ class LivePagesTest {
                 example.runIn(peer);
             }
             if (example.command().endsWith("api.gateway '{}'")) {
-                assertThat(Rest.send("GET", GATEWAY_PORT, "/ipfs/bafkqablmmf2gk4q"))
+                assertThat(Rest.send("GET", gatewayPort, "/ipfs/bafkqablmmf2gk4q"))
                         .isEqualTo(new Rest.Answer(200, "later"));
             } else if (example.command().endsWith("api.gateway null")) {
                 Await.until("the gateway is closed", LIMIT, () -> gatewayListens() ? "it listens" : "", peer::log);
@@ -105,7 +103,7 @@ class LivePagesTest {
 
     private static boolean gatewayListens() throws InterruptedException {
         try {
-            return Rest.send("GET", GATEWAY_PORT, "/").status() > 0;
+            return Rest.send("GET", gatewayPort, "/").status() > 0;
         } catch (IOException closed) {
             return false;
         }

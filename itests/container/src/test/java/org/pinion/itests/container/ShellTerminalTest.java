@@ -20,7 +20,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,15 +33,15 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.PseudoTerminal;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The shell's program on a real terminal, which {@code script} of util-linux makes: ctrl-C while a command prints, and questions. */
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@UsesSharedPeers
+@Order(Integer.MAX_VALUE)
 class ShellTerminalTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int EVENTS = 4_000;
@@ -50,29 +49,22 @@ class ShellTerminalTest {
     private static final String PROMPT = "pinion> ";
     private static final String CTRL_C = "\u0003";
 
-    @TempDir
-    static Path folder;
-
     private static TestPeer peer;
 
     @BeforeAll
-    static void start() {
+    static void start(SharedPeers peers) {
         boolean there = PseudoTerminal.isAvailable();
         if (!there) {
             System.err.println("ShellTerminalTest is left out: it needs the command script of util-linux");
         }
         assumeTrue(there, "the command script of util-linux is there");
-        peer = new TestPeer("terminal", folder.resolve("p"))
-                .init(TestCluster.SECRET, json -> {})
-                .start();
-        ShellTest.awaitShell(peer);
+        peer = peers.single();
     }
 
+    /** Authentication cannot be switched off again. This class is the last one so that no other needs a new peer. */
     @AfterAll
-    static void stop() {
-        if (peer != null) {
-            peer.close();
-        }
+    static void stop(SharedPeers peers) {
+        peers.discardSingle();
     }
 
     @Test

@@ -32,18 +32,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The shell of a running peer: commands with their exit statuses, completion, interrupts, and who is let in. */
 @Timeout(120)
+@UsesSharedPeers
 class ShellTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     /** Content that is in its CID, so that every node has it. */
@@ -58,29 +57,11 @@ class ShellTest {
     private static TestPeer peer;
 
     @BeforeAll
-    static void start() {
-        peer = new TestPeer("shell", folder.resolve("p"))
-                .init(TestCluster.SECRET, json -> {})
-                .start();
-        awaitShell(peer);
+    static void start(SharedPeers peers) {
+        peer = peers.single();
+        // The tests of events need unpins that reach the IPFS node at once.
+        shell("cluster:config-set maintenance.trash.retention 0s").expectSuccess();
         shell("cluster:pin-add --wait --wait-timeout 20s --name held " + CID).expectSuccess();
-    }
-
-    /** Waits until the shell of a peer, which starts last, answers. */
-    static void awaitShell(TestPeer peer) {
-        Await.until(
-                "the shell answers",
-                LIMIT,
-                () -> {
-                    Program.Result result = peer.service("shell", "-c", "cluster:version");
-                    return result.exitCode() == 0 ? "" : result.err();
-                },
-                peer::log);
-    }
-
-    @AfterAll
-    static void stop() {
-        peer.close();
     }
 
     private static Program.Result shell(String line) {

@@ -36,28 +36,20 @@ import java.util.jar.Manifest;
 import java.util.zip.ZipEntry;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A running peer whose bundles are swapped through its shell. */
-final class SwapPeer implements AutoCloseable {
+final class SwapPeer {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path folder;
     private final TestPeer peer;
 
-    /** Starts a peer of the distribution, alone, with its files below {@code folder}. */
-    SwapPeer(Path folder) {
-        this(folder, Map.of());
-    }
-
-    /** The same with environment variables. */
-    SwapPeer(Path folder, Map<String, String> environment) {
+    /** Takes a peer that runs, and writes the bundles that it makes to {@code folder}. */
+    SwapPeer(TestPeer peer, Path folder) {
+        this.peer = peer;
         this.folder = folder;
-        peer = new TestPeer("swap", folder.resolve("peer")).init(TestCluster.SECRET, json -> {});
-        environment.forEach(peer::with);
-        peer.start();
     }
 
     TestPeer peer() {
@@ -163,6 +155,15 @@ final class SwapPeer implements AutoCloseable {
                 peer::log);
     }
 
+    /** The version of a bundle of the distribution. */
+    static String shippedVersion(String bundle) {
+        try (JarFile jar = new JarFile(Program.bundle(bundle).toFile())) {
+            return jar.getManifest().getMainAttributes().getValue("Bundle-Version");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** The same bundle with another version. */
     Path newer(String bundle, String qualifier) {
         Path copy = folder.resolve(bundle + "-" + qualifier + ".jar");
@@ -237,10 +238,5 @@ final class SwapPeer implements AutoCloseable {
             throw new AssertionError(e);
         }
         return lines;
-    }
-
-    @Override
-    public void close() {
-        peer.close();
     }
 }

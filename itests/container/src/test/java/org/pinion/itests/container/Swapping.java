@@ -63,7 +63,7 @@ final class Swapping {
             peer.shell("bundle:install -s " + copy.toUri());
             assertRunning(".copy");
             peer.shell("bundle:update " + bundle + " " + Program.bundle(bundle).toUri());
-            assertRunning("0");
+            assertRunning(SwapPeer.shippedVersion(bundle));
         });
     }
 
@@ -76,7 +76,7 @@ final class Swapping {
             assertThat(health.path("missing").toString()).contains(missing);
         }
         peer.shell("bundle:start " + bundle);
-        assertRunning("0");
+        assertRunning(SwapPeer.shippedVersion(bundle));
     }
 
     private void assertRunning(String version) {
