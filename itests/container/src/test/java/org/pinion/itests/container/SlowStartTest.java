@@ -23,8 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TeamPeer;
@@ -66,88 +64,97 @@ class SlowStartTest {
                 .put("prometheus_endpoint", TeamPeer.address(metricsPort));
     }
 
-    @ParameterizedTest(name = "{0} on {2}")
-    @CsvSource({"crdt," + CRDT + ",rocksdb," + ROCKSDB, "raft," + RAFT + ",mvstore," + MVSTORE})
-    void everyTypeOfComponentMayOutlastAllTimeouts(
-            String consensus, String consensusClass, String store, String storeClass) throws Exception {
-        List<String> classes = new ArrayList<>(OTHER_TYPES);
-        classes.addAll(List.of(consensusClass, storeClass));
-        StartGates gates = new StartGates(folder.resolve("gates"), classes);
+    @Test
+    void withRaftOnMvStoreEveryTypeOfComponentMayOutlastAllTimeouts() throws Exception {
         try (TestPeer peer = new TestPeer("slow", folder.resolve("peer"))) {
-            peer.init(TestCluster.SECRET, json -> {
-                addApis(json);
-                json.withObject("/consensus").retain(consensus).withObjectProperty(consensus);
-                json.putObject("datastore").putObject(store);
-            });
-            String timeouts = " -Dds.lock.timeout.milliseconds=%1$d -Dpinion.part.wait=%1$d".formatted(TIMEOUT_MILLIS);
-            peer.with("PINION_JAVA_OPTS", gates.javaOptions() + timeouts).startWithoutWaiting();
-
-            while (!gates.closed().isEmpty()) {
-                Await.until(
-                        "a component starts",
-                        LIMIT,
-                        () -> gates.reached().isEmpty() ? "none of " + gates.closed() : "",
-                        peer::log);
-                List<String> starting = gates.reached();
-                // The delay is the fault under test.
-                Thread.sleep(TIMEOUT_MILLIS + 300);
-                assertThat(peer.log()).as("while %s starts", starting).doesNotContain(READY);
-                for (String name : starting) {
-                    gates.open(name);
-                }
-            }
-
-            awaitLog(peer, READY);
-            assertThat(peer.get("/health/ready").status()).as(peer::log).isEqualTo(200);
-            assertThat(Rest.send("GET", metricsPort, "/metrics").body()).contains("pinion_ready 1");
-            assertThat(peer.get("/names").status()).isEqualTo(204);
-            assertThat(peer.get("/ui/api/members").status()).isEqualTo(200);
-            assertThat(peer.log()).contains("still starting after");
-            assertThat(peer.get("/health/components").body()).doesNotContain("\"failed\"", "\"waiting\"");
-            Path file = Files.writeString(folder.resolve("file"), "added after a slow start");
-            String cid = peer.ctl("add", "-Q", "--wait", "--rmin", "1", "--rmax", "1", file.toString())
-                    .expectSuccess()
-                    .strip();
-            assertThat(Rest.send("GET", gatewayPort, "/ipfs/" + cid).body()).isEqualTo("added after a slow start");
+            everyTypeOfComponentMayOutlastAllTimeouts(peer, "raft", RAFT, "mvstore", MVSTORE);
         }
     }
 
+    /** One test, because the restart needs a peer that has run before. */
     @Test
-    void whileTheDatastoreOpensThePeerIsAliveAndClosedAndAfterwardsHasAllItsData() throws Exception {
+    void withCrdtOnRocksDbEveryTypeMayOutlastAllTimeoutsAndARestartIsClosedUntilTheDatastoreOpens() throws Exception {
         try (TestPeer peer = new TestPeer("slow", folder.resolve("peer"))) {
-            peer.init(TestCluster.SECRET, this::addApis).start();
-            Path page = Files.writeString(folder.resolve("page"), "published before");
-            String name = peer.ctl("publish", "--quiet", "--name", "blog", page.toString())
-                    .expectSuccess()
-                    .strip();
-            peer.ctl("users", "add", "ada").expectSuccess();
-            String token = peer.ctl("tokens", "create", "--user", "ada", "--role", "own", "--name", "test")
-                    .expectSuccess()
-                    .strip();
-            assertThat(peer.stop()).isZero();
-            // As after a restore into a new folder, only the datastore knows of the token.
-            Files.delete(peer.folder().resolve("pinion/authentication-in-use"));
-            Files.delete(peer.folder().resolve("daemon.log"));
-
-            StartGates gates = new StartGates(folder.resolve("gates"), List.of(ROCKSDB));
-            peer.with("PINION_JAVA_OPTS", gates.javaOptions()).startWithoutWaiting();
-            awaitLog(peer, "GATEWAY (HTTP)");
-            awaitLog(peer, "org.pinion.datastore.rocksdb is starting");
-            assertThat(peer.get("/health").status()).isEqualTo(204);
-            Rest.Answer readiness = peer.get("/health/ready");
-            assertThat(readiness.status()).isEqualTo(503);
-            assertThat(readiness.body()).contains("org.pinion.datastore.rocksdb is starting");
-            assertThat(peer.post("/pins/bafkqaaa").body()).contains("503", "still opening its datastore");
-            assertThat(peer.log()).doesNotContain(READY);
-
-            gates.open(ROCKSDB);
-            awaitLog(peer, READY);
-            assertThat(Rest.send("GET", gatewayPort, name).body()).isEqualTo("published before");
-            assertThat(peer.post("/pins/bafkqaaa").status()).isEqualTo(401);
-            assertThat(peer.ctl("--token", token, "pin", "add", "--wait", "bafkqaaa")
-                            .expectSuccess())
-                    .contains("PINNED");
+            everyTypeOfComponentMayOutlastAllTimeouts(peer, "crdt", CRDT, "rocksdb", ROCKSDB);
+            whileTheDatastoreOpensThePeerIsAliveAndClosedAndAfterwardsHasAllItsData(peer);
         }
+    }
+
+    private void everyTypeOfComponentMayOutlastAllTimeouts(
+            TestPeer peer, String consensus, String consensusClass, String store, String storeClass) throws Exception {
+        List<String> classes = new ArrayList<>(OTHER_TYPES);
+        classes.addAll(List.of(consensusClass, storeClass));
+        StartGates gates = new StartGates(folder.resolve("gates"), classes);
+        peer.init(TestCluster.SECRET, json -> {
+            addApis(json);
+            json.withObject("/consensus").retain(consensus).withObjectProperty(consensus);
+            json.putObject("datastore").putObject(store);
+        });
+        String timeouts = " -Dds.lock.timeout.milliseconds=%1$d -Dpinion.part.wait=%1$d".formatted(TIMEOUT_MILLIS);
+        peer.with("PINION_JAVA_OPTS", gates.javaOptions() + timeouts).startWithoutWaiting();
+
+        while (!gates.closed().isEmpty()) {
+            Await.until(
+                    "a component starts",
+                    LIMIT,
+                    () -> gates.reached().isEmpty() ? "none of " + gates.closed() : "",
+                    peer::log);
+            List<String> starting = gates.reached();
+            // The delay is the fault under test.
+            Thread.sleep(TIMEOUT_MILLIS + 300);
+            assertThat(peer.log()).as("while %s starts", starting).doesNotContain(READY);
+            for (String name : starting) {
+                gates.open(name);
+            }
+        }
+
+        awaitLog(peer, READY);
+        assertThat(peer.get("/health/ready").status()).as(peer::log).isEqualTo(200);
+        assertThat(Rest.send("GET", metricsPort, "/metrics").body()).contains("pinion_ready 1");
+        assertThat(peer.get("/names").status()).isEqualTo(204);
+        assertThat(peer.get("/ui/api/members").status()).isEqualTo(200);
+        assertThat(peer.log()).contains("still starting after");
+        assertThat(peer.get("/health/components").body()).doesNotContain("\"failed\"", "\"waiting\"");
+        Path file = Files.writeString(folder.resolve("file"), "added after a slow start");
+        String cid = peer.ctl("add", "-Q", "--wait", "--rmin", "1", "--rmax", "1", file.toString())
+                .expectSuccess()
+                .strip();
+        assertThat(Rest.send("GET", gatewayPort, "/ipfs/" + cid).body()).isEqualTo("added after a slow start");
+    }
+
+    private void whileTheDatastoreOpensThePeerIsAliveAndClosedAndAfterwardsHasAllItsData(TestPeer peer)
+            throws Exception {
+        Path page = Files.writeString(folder.resolve("page"), "published before");
+        String name = peer.ctl("publish", "--quiet", "--name", "blog", page.toString())
+                .expectSuccess()
+                .strip();
+        peer.ctl("users", "add", "ada").expectSuccess();
+        String token = peer.ctl("tokens", "create", "--user", "ada", "--role", "own", "--name", "test")
+                .expectSuccess()
+                .strip();
+        assertThat(peer.stop()).isZero();
+        // As after a restore into a new folder, only the datastore knows of the token.
+        Files.delete(peer.folder().resolve("pinion/authentication-in-use"));
+        Files.delete(peer.folder().resolve("daemon.log"));
+
+        StartGates gates = new StartGates(folder.resolve("gates"), List.of(ROCKSDB));
+        peer.with("PINION_JAVA_OPTS", gates.javaOptions()).startWithoutWaiting();
+        awaitLog(peer, "GATEWAY (HTTP)");
+        awaitLog(peer, "org.pinion.datastore.rocksdb is starting");
+        assertThat(peer.get("/health").status()).isEqualTo(204);
+        Rest.Answer readiness = peer.get("/health/ready");
+        assertThat(readiness.status()).isEqualTo(503);
+        assertThat(readiness.body()).contains("org.pinion.datastore.rocksdb is starting");
+        assertThat(peer.post("/pins/bafkqaaa").body()).contains("503", "still opening its datastore");
+        assertThat(peer.log()).doesNotContain(READY);
+
+        gates.open(ROCKSDB);
+        awaitLog(peer, READY);
+        assertThat(Rest.send("GET", gatewayPort, name).body()).isEqualTo("published before");
+        assertThat(peer.post("/pins/bafkqaaa").status()).isEqualTo(401);
+        assertThat(peer.ctl("--token", token, "pin", "add", "--wait", "bafkqaaa")
+                        .expectSuccess())
+                .contains("PINNED");
     }
 
     private static void awaitLog(TestPeer peer, String text) {
