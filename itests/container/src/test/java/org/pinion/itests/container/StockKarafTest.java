@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Children;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
@@ -142,6 +143,7 @@ class StockKarafTest {
                 .redirectOutput(home.resolve("console.txt").toFile());
         builder.environment().putAll(environment);
         karaf = Children.register(builder.start());
+        PeerStarts.record();
         // The console opens before Karaf has installed its own features.
         Await.until(
                 "Karaf has booted",
