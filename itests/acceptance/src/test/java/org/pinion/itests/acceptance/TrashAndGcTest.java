@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,13 +35,17 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
-/** An unpin is undone from the command line, at any peer of a running cluster. */
+/**
+ * What becomes of unpinned content: a peer with a small store collects it by itself, and an unpin is undone from the command line
+ * at any peer. The case of the full store runs first, while the stores are empty.
+ */
 @Extended
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class TrashTest {
+class TrashAndGcTest {
     @TempDir
     static Path folder;
 
+    private static final int MEGABYTE = 1_000_000;
     private static final Random RANDOM = new Random(41);
     private static ContentCluster cluster;
     private static TestPeer asked;
@@ -49,13 +54,12 @@ class TrashTest {
     @BeforeAll
     static void start() {
         cluster = new ContentCluster(
-                        2,
-                        false,
-                        folder,
-                        json -> json.withObject("/maintenance/trash").put("retention", "24h"))
-                .start();
+                2, false, folder, json -> json.withObject("/maintenance/trash").put("retention", "24h"));
         asked = cluster.peer(0);
         holder = cluster.peer(1);
+        holder.changeConfiguration(
+                json -> json.withObject("/ipfs_connector/embedded").put("storage_max", "10MB"));
+        cluster.start();
     }
 
     @AfterAll
@@ -92,6 +96,60 @@ class TrashTest {
         return result.out() + result.err();
     }
 
+    private static Content addOnce(TestPeer peer, int size) throws IOException {
+        byte[] bytes = new byte[size];
+        RANDOM.nextBytes(bytes);
+        Path file = Files.write(folder.resolve("passing"), bytes);
+        Program.Result added =
+                peer.ctl("add", "-Q", "--rmin", "1", "--rmax", "1", "--allocations", peer.id(), file.toString());
+        return new Content(added.expectSuccess().strip(), bytes);
+    }
+
+    private static JsonNode gcStatus(TestPeer peer) throws IOException, InterruptedException {
+        String body = asked.get("/gc/status").body();
+        for (JsonNode row : new ObjectMapper().readTree(body)) {
+            if (row.path("peername").asText().equals(peer.name())) {
+                return row;
+            }
+        }
+        throw new AssertionError(peer.name() + " is not in " + body);
+    }
+
+    @Test
+    @Order(1)
+    void readersAndUnpinnedContentGiveWayToPins() throws Exception {
+        cluster.set("maintenance.trash.retention", "0s");
+        try {
+            Content kept = cluster.add(holder, RANDOM, MEGABYTE, 1, holder);
+            Content read = cluster.add(asked, RANDOM, 15 * MEGABYTE, 1, asked);
+            cluster.awaitReplicated(read);
+
+            assertThat(cluster.rpc(holder, "cat?arg=" + read.cid())).isEqualTo(read.bytes());
+            cluster.await("the watermark starts a collection", () -> {
+                JsonNode status = gcStatus(holder);
+                return status.at("/last/trigger").asText().equals("watermark") ? "" : status.toString();
+            });
+            assertThat(gcStatus(holder).path("watermark_percent").asInt()).isEqualTo(85);
+
+            for (int i = 0; i < 3; i++) {
+                Content passing = addOnce(holder, 6 * MEGABYTE);
+                cluster.awaitReplicated(passing);
+                assertThat(cluster.hasCopy(holder, passing)).isTrue();
+                holder.ctl("pin", "rm", passing.cid()).expectSuccess();
+            }
+            assertThat(cluster.hasCopy(holder, kept)).isTrue();
+            assertThat(asked.ctl("gc", "status").expectSuccess()).contains("peer0", "peer1", "10 MB");
+        } finally {
+            // Above the watermark, a collection could empty the trash during another case.
+            cluster.unpinAll();
+            cluster.await("the small store is empty", () -> {
+                cluster.collectGarbage();
+                return new String(cluster.rpc(holder, "refs/local"), StandardCharsets.UTF_8).strip();
+            });
+            cluster.set("maintenance.trash.retention", "24h");
+        }
+    }
+
     @Test
     void aPinComesBackByNameAsItWas() throws Exception {
         Content content = add("name=thesis&meta-owner=ada&expire-in=100h");
@@ -115,7 +173,15 @@ class TrashTest {
         byte[] bytes = new byte[1_500_000];
         RANDOM.nextBytes(bytes);
         Path file = Files.write(folder.resolve("large"), bytes);
-        asked.ctl("add", "-Q", "--shard", "--shard-size", "600000", "--rmin", "1", "--rmax", "1", file.toString())
+        asked.ctl(
+                        "add",
+                        "-Q",
+                        "--shard",
+                        "--shard-size=600000",
+                        "--rmin=1",
+                        "--rmax=1",
+                        "--allocations=" + holder.id(),
+                        file.toString())
                 .expectSuccess();
         String cid = new ObjectMapper()
                 .readTree(asked.get("/allocations?filter=meta-pin").body())
@@ -163,6 +229,7 @@ class TrashTest {
     void aHolderThatWasDownDuringTheUnpinKeepsItsCopy() throws Exception {
         Content content = add("name=missed");
         holder.kill();
+        assertThat(gcStatus(holder).path("state").asText()).isEqualTo("unreachable");
         assertThat(asked.delete("/pins/" + content.cid()).status()).isEqualTo(200);
         assertThat(asked.ctl("trash", "ls").expectSuccess())
                 .contains(content.cid(), "No response from " + holder.name());
