@@ -15,11 +15,14 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -36,12 +39,17 @@ import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
-/** The pages of Start create a cluster, and the runbooks for CRDT then run on it, all as they stand in the manual. */
+/**
+ * The pages of Start create a cluster, and the runbooks for CRDT then run on it, all as they stand in the manual. The cases run in
+ * order, and later ones need the earlier ones.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Extended
 class CrdtRunbooksTest {
     private static final String FIRST_CLUSTER = "start/three-machines.md";
+    private static final int CHANGES = 1500;
+    private static final int STAY = 5;
 
     private TestPeer a;
     private TestPeer b;
@@ -100,7 +108,7 @@ class CrdtRunbooksTest {
 
     @Test
     @Order(2)
-    void theFirstFileIsReadFromCWhileAIsDown() {
+    void theFirstFileIsReadFromCWhileAIsDownAndACatchesUpWhenItIsBack() throws IOException {
         hello.awaitOn(peers);
         String status = runbook.run(FIRST_CLUSTER, "Add content").get(2);
         assertThat(status.split(": PINNED", -1)).as(status).hasSize(4);
@@ -109,11 +117,21 @@ class CrdtRunbooksTest {
                         ManualSection.of(FIRST_CLUSTER, "Start the first peer").inlineCode("** "));
 
         assertThat(a.stop()).isZero();
+        NodeContent missed;
         try {
             assertThat(runbook.run(FIRST_CLUSTER, "Read it back")).element(2).isEqualTo(hello.text());
+            missed = NodeContent.add(b, "pinned while A was down");
         } finally {
             a.start();
         }
+        await("A sees all peers", () -> {
+            List<JsonNode> listed = a.ctlJsonObjects("peers", "ls");
+            long seen = listed.stream()
+                    .filter(peer -> peer.path("error").asText().isEmpty())
+                    .count();
+            return seen == 3 ? "" : listed.toString();
+        });
+        awaitPinned(a, missed, 3);
     }
 
     @Test
@@ -149,7 +167,7 @@ class CrdtRunbooksTest {
                         dryRun -> assertThat(dryRun).startsWith("would be added: 1, changed: 0, removed: 0"),
                         restore -> assertThat(restore).startsWith("added: 1, changed: 0, removed: 0"),
                         download -> assertThat(download).isEmpty(),
-                        upload -> assertThat(upload).contains("\"unchanged\":3"));
+                        upload -> assertThat(upload).contains("\"unchanged\":4"));
         report.awaitOn(peers);
     }
 
@@ -182,10 +200,44 @@ class CrdtRunbooksTest {
 
     @Test
     @Order(7)
-    void aPeerIsAddedAndItsOnlyCopyMovesToAnotherWhenItIsRemoved() throws Exception {
-        Runbook withNewPeer = new Runbook(List.of(a, added)).with("SECRET", secret);
-        withNewPeer.run("operate/peers-and-disks.md", "Add a peer");
+    void aRunningClusterForgetsALongHistoryAndNoPin() throws Exception {
+        int before = (int) pinSet(c).lines().count();
+        for (int i = 0; i < CHANGES; i++) {
+            assertThat(c.post("/pins/" + inlineCid(i)).status()).isEqualTo(200);
+            if (i >= STAY) {
+                assertThat(c.delete("/pins/" + inlineCid(i)).status()).isEqualTo(200);
+            }
+        }
+        String pins = pinSet(c);
+        assertThat(pins).hasLineCount(before + STAY);
+        awaitPinSet(peers, pins);
+
+        assertThat(c.ctl("state", "compact", "--dry-run").expectSuccess())
+                .matches("would prune: [12][0-9]{3} deltas, [0-9]+ tombstones, about [0-9]+ MiB\n");
+        for (TestPeer peer : List.of(c, a, b)) {
+            assertThat(peer.ctl("state", "compact").expectSuccess()).startsWith("pruned: ");
+        }
+        awaitPinSet(peers, pins);
+    }
+
+    @Test
+    @Order(8)
+    void aPeerIsAddedAfterTheCompactionAndUnpinsWhatWasPinnedBeforeIt() throws Exception {
+        String pins = pinSet(c);
+
+        new Runbook(List.of(a, added)).with("SECRET", secret).run("operate/peers-and-disks.md", "Add a peer");
+
         hello.awaitOn(List.of(added));
+        awaitPinSet(List.of(added), pins);
+        assertThat(added.delete("/pins/" + inlineCid(0)).status()).isEqualTo(200);
+        String left = pinSet(added);
+        assertThat(left.lines().count()).isEqualTo(pins.lines().count() - 1);
+        awaitPinSet(peers, left);
+    }
+
+    @Test
+    @Order(9)
+    void theOnlyCopyOfARemovedPeerMovesToAnother() throws Exception {
         await("the new peer can be allocated pins", () -> {
             String tags = a.get("/monitor/metrics/tag:group").body();
             String space = a.get("/monitor/metrics/freespace").body();
@@ -198,7 +250,7 @@ class CrdtRunbooksTest {
                 () -> Files.readString(a.folder().resolve("peerstore")).contains(added.id()) ? "" : "not yet");
 
         ManualSection remove = ManualSection.of("operate/peers-and-disks.md", "Remove a peer");
-        Program.Result removal = withNewPeer
+        Program.Result removal = new Runbook(List.of(a, added))
                 .attempt(remove.block(0).replace("C_ID", added.name()))
                 .get(0);
 
@@ -213,10 +265,14 @@ class CrdtRunbooksTest {
     }
 
     @Test
-    @Order(8)
+    @Order(10)
     void aPeerChangesToMvstoreAndFetchesItsContentAgain() throws IOException {
         ManualSection change = ManualSection.of("operate/upgrades.md", "Change the datastore");
         assertThat(c.stop()).isZero();
+        // C wrote the history that was compacted, and can be verified only while it is stopped.
+        assertThat(c.service("state", "verify").expectSuccess().lines()).contains("DAG of the CRDT: fine");
+        // The rotation in the last case needs a peer whose secret is fixed by its environment.
+        c.with("CLUSTER_SECRET", secret);
 
         runbook.run(change.block(0));
         Runbook.replaceSection(c, change.block(1));
@@ -228,7 +284,7 @@ class CrdtRunbooksTest {
     }
 
     @Test
-    @Order(9)
+    @Order(11)
     void aPinIsRenamedAndAddedAgainWithoutLosingItsOptionsAndIsFoundBySearch() throws Exception {
         NodeContent site =
                 NodeContent.add(a, "a site", "--metadata", "k=v", "--expire-in", "1h", "--rmin", "2", "--rmax", "2");
@@ -259,6 +315,76 @@ class CrdtRunbooksTest {
         assertThat(a.get("/allocations?sort=name&after=bafkqaaa").status()).isEqualTo(404);
         assertThat(a.get("/allocations?sort=colour").status()).isEqualTo(400);
         assertThat(a.post("/pins/" + site.cid() + "?clear=name").status()).isEqualTo(400);
+    }
+
+    @Test
+    @Order(12)
+    void peersStayTogetherThroughARotationOfTheSecretThatShutsOneOut() throws IOException {
+        Keyrings.awaitReports(a, 3);
+        String exclude = "--exclude=" + c.id();
+
+        assertThat(a.ctl("secret", "switch").out()).contains("secrets create");
+        assertThat(a.ctl("secret", "add").out()).contains("nothing was changed", "CLUSTER_SECRET", "--exclude");
+        assertThat(Keyrings.stored(a).has("next_secret")).isFalse();
+
+        String report = a.ctl("secret", "add", exclude).expectSuccess();
+        String next = Keyrings.stored(b).path("next_secret").asText();
+        assertThat(next)
+                .hasSize(64)
+                .isEqualTo(Keyrings.stored(a).path("next_secret").asText());
+        assertThat(a.ctl("secret", "add", exclude).expectSuccess())
+                .isEqualTo(report)
+                .doesNotContain(next);
+
+        b.ctl("secret", "switch", exclude).expectSuccess();
+        a.ctl("secret", "switch", exclude).expectSuccess();
+        assertThat(Keyrings.stored(a).path("secret").asText()).isEqualTo(next);
+        assertThat(Keyrings.stored(a).path("previous_secret").asText()).isEqualTo(secret);
+
+        // A restart in the middle keeps both secrets, so the peer that has only the old one connects again.
+        b.kill();
+        assertThat(a.ctl("secret", "remove", exclude).out()).contains("nothing was changed", b.name());
+        b.start();
+        Keyrings.awaitReports(b, 3);
+        awaitPinned(b, NodeContent.add(b, "during the rotation"), 3);
+
+        Keyrings.awaitReports(a, 3);
+        a.ctl("secret", "remove", exclude).expectSuccess();
+        assertThat(Keyrings.stored(b).has("previous_secret")).isFalse();
+        Keyrings.awaitReports(c, 1);
+        Await.until(
+                "the excluded peer is refused",
+                RaftPeers.LIMIT,
+                () -> c.log().contains("secret differs") ? "" : "not yet",
+                c::log);
+        awaitPinned(a, NodeContent.add(a, "after the rotation"), 2);
+        assertThat(a.log() + b.log()).doesNotContain(next);
+    }
+
+    private void awaitPinned(TestPeer asked, NodeContent content, int count) {
+        await(asked.name() + " sees " + count + " copies", () -> {
+            String status = asked.get("/pins/" + content.cid()).body();
+            return status.split("\"status\":\"pinned\"", -1).length == count + 1 ? "" : status;
+        });
+    }
+
+    private static String pinSet(TestPeer peer) {
+        return peer.ctl("state", "export").expectSuccess();
+    }
+
+    private void awaitPinSet(List<TestPeer> expectedOn, String pins) {
+        for (TestPeer peer : expectedOn) {
+            await(peer.name() + " has the same pins", () -> {
+                String here = pinSet(peer);
+                return here.equals(pins) ? "" : here.lines().count() + " pins";
+            });
+        }
+    }
+
+    /** A CID that has its content in itself. */
+    private static String inlineCid(int number) {
+        byte[] text = "%08d".formatted(number).getBytes(StandardCharsets.US_ASCII);
+        return "f01550008" + HexFormat.of().formatHex(text);
     }
 
     private void awaitUnpinned(NodeContent content) {

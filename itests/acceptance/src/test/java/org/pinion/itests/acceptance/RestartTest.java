@@ -16,6 +16,7 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,136 +29,134 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** What a peer knows survives stops, crashes and absences. */
+/** One peer from its first start to its stop, with a crash in between. The cases run in order. */
 @Extended
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RestartTest {
     private static final int PINS = 2_000;
     private static final int CLIENTS = 8;
 
-    @TempDir
-    Path folder;
+    private TestPeer peer;
 
-    @Test
-    void aStoppedPeerCatchesUpWhenItIsBack() throws Exception {
-        try (TestCluster cluster = TestCluster.of(3, folder, json -> {}).start()) {
-            assertThat(cluster.peer(2).stop()).isZero();
-            Path file = Files.writeString(folder.resolve("while-away.txt"), "pinned while one was away\n");
-            String cid = cluster.peer(0)
-                    .ctl("add", "-Q", file.toString())
-                    .expectSuccess()
-                    .strip();
-            cluster.peer(2).start();
-            cluster.awaitAllPeersSeenBy(cluster.peer(2));
-            cluster.awaitStatus(cluster.peer(2), cid, "pinned", 3);
-        }
-    }
-
-    @Test
-    void everyAcknowledgedPinSurvivesKillNine() throws Exception {
-        try (TestPeer peer = new TestPeer("alone", folder.resolve("alone"))
-                .init(TestCluster.SECRET, RestartTest::withoutWaitingForContent)
-                .start()) {
-            Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-            AtomicInteger next = new AtomicInteger();
-            CountDownLatch halfway = new CountDownLatch(PINS / 2);
-            List<Thread> clients = new ArrayList<>();
-            for (int i = 0; i < CLIENTS; i++) {
-                Thread client = new Thread(() -> pinUntilThePeerDies(peer, next, acknowledged, halfway));
-                client.start();
-                clients.add(client);
-            }
-            halfway.await();
-            peer.kill();
-            for (Thread client : clients) {
-                client.join();
-            }
-            assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(PINS / 2);
-            peer.start();
-            List<String> lost = new ArrayList<>();
-            for (String cid : acknowledged) {
-                if (peer.get("/allocations/" + cid).status() != 200) {
-                    lost.add(cid);
-                }
-            }
-            assertThat(lost).isEmpty();
-        }
-    }
-
-    @Test
-    void pinsImportedWhileThePeerIsDownAreThereWhenItIsUpAndInTheNextExport() throws Exception {
-        String cid = rawCid(7);
+    @BeforeAll
+    void importAPinAndStart(@TempDir Path folder) throws IOException {
+        // The clients of the crash pin the numbers below PINS.
         Path lines = Files.writeString(
                 folder.resolve("pins.jsonl"),
-                "{\"cid\":\"" + cid + "\",\"name\":\"imported\",\"type\":\"pin\",\"max_depth\":-1,"
+                "{\"cid\":\"" + rawCid(PINS) + "\",\"name\":\"imported\",\"type\":\"pin\",\"max_depth\":-1,"
                         + "\"replication_factor_min\":-1,\"replication_factor_max\":-1}\n");
-        try (TestPeer peer = new TestPeer("importer", folder.resolve("importer"))
-                .init(TestCluster.SECRET, RestartTest::withoutWaitingForContent)) {
-            peer.service("state", "import", "-f", lines.toString()).expectSuccess();
-            peer.start();
-            assertThat(peer.get("/allocations").body()).contains("\"name\":\"imported\"");
-            assertThat(peer.stop()).isZero();
-            assertThat(peer.service("state", "export").expectSuccess()).contains("\"name\":\"imported\"");
-        }
+        peer = new TestPeer("alone", folder.resolve("alone"))
+                .init(TestCluster.SECRET, RestartTest::withoutWaitingForContent);
+        peer.service("state", "import", "-f", lines.toString()).expectSuccess();
+        peer.start();
+    }
+
+    @AfterAll
+    void stopPeer() {
+        peer.close();
     }
 
     @Test
+    @Order(1)
+    void pinsImportedWhileThePeerIsDownAreThereWhenItIsUp() throws Exception {
+        assertThat(peer.get("/allocations").body()).contains("\"name\":\"imported\"");
+    }
+
+    @Test
+    @Order(2)
     void theShellListsEveryComponentAndWhyOneIsOff() {
-        try (TestPeer peer = new TestPeer("shell", folder.resolve("shell"))
-                .init(TestCluster.SECRET, json -> {})
-                .start()) {
-            Await.until(
-                    "the shell, which starts last, answers",
-                    Duration.ofSeconds(30),
-                    () -> {
-                        Program.Result result = peer.service("shell", "cluster:components");
-                        return result.exitCode() == 0 ? "" : result.err();
-                    },
-                    peer::log);
-            String table = peer.service("shell", "cluster:components").expectSuccess();
-            assertThat(table.lines().filter(line -> line.startsWith("ipfsconnector")))
-                    .anySatisfy(line -> assertThat(line).contains("embedded").contains("active"))
-                    .anySatisfy(line -> assertThat(line).contains("ipfshttp").contains("no configuration"));
-            assertThat(table)
-                    .containsPattern("(?m)^cluster .* active ")
-                    .containsPattern("(?m)^consensus .* active ")
-                    .containsPattern("(?m)^datastore .* active ");
-        }
+        Await.until(
+                "the shell, which starts last, answers",
+                Duration.ofSeconds(30),
+                () -> {
+                    Program.Result result = peer.service("shell", "cluster:components");
+                    return result.exitCode() == 0 ? "" : result.err();
+                },
+                peer::log);
+        String table = peer.service("shell", "cluster:components").expectSuccess();
+        assertThat(table.lines().filter(line -> line.startsWith("ipfsconnector")))
+                .anySatisfy(line -> assertThat(line).contains("embedded").contains("active"))
+                .anySatisfy(line -> assertThat(line).contains("ipfshttp").contains("no configuration"));
+        assertThat(table)
+                .containsPattern("(?m)^cluster .* active ")
+                .containsPattern("(?m)^consensus .* active ")
+                .containsPattern("(?m)^datastore .* active ");
     }
 
     @Test
-    void aSecondDaemonOnTheSameFolderRefusesAndNamesTheFirst() {
-        try (TestPeer peer = new TestPeer("first", folder.resolve("first"))
-                .init(TestCluster.SECRET, json -> {})
-                .start()) {
-            Program.Result second = peer.service("daemon");
-            assertThat(second.exitCode()).isEqualTo(1);
-            assertThat(second.out() + second.err()).contains(Long.toString(peer.pid()));
-            assertThat(peer.stop()).isZero();
-        }
-    }
-
-    @Test
-    void aPortInUseEndsTheDaemonAndIsNamed() {
-        try (TestPeer first = new TestPeer("first", folder.resolve("first"))
-                        .init(TestCluster.SECRET, json -> {})
-                        .start();
-                TestPeer second = new TestPeer("second", folder.resolve("second"))
-                        .init(
-                                TestCluster.SECRET,
-                                json -> ((ObjectNode) json.at("/api/restapi"))
-                                        .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + first.apiPort()))
-                        .startWithoutWaiting()) {
+    @Order(3)
+    void aPortInUseEndsTheDaemonAndIsNamed(@TempDir Path folder) {
+        try (TestPeer second = new TestPeer("second", folder.resolve("second"))
+                .init(
+                        TestCluster.SECRET,
+                        json -> json.withObject("/api/restapi")
+                                .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + peer.apiPort()))
+                .startWithoutWaiting()) {
             assertThat(second.awaitEnd()).isEqualTo(1);
-            assertThat(second.log()).contains(Integer.toString(first.apiPort()));
+            assertThat(second.log()).contains(Integer.toString(peer.apiPort()));
         }
+    }
+
+    @Test
+    @Order(4)
+    void everyAcknowledgedPinSurvivesKillNine() throws Exception {
+        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+        AtomicInteger next = new AtomicInteger();
+        CountDownLatch halfway = new CountDownLatch(PINS / 2);
+        List<Thread> clients = new ArrayList<>();
+        for (int i = 0; i < CLIENTS; i++) {
+            Thread client = new Thread(() -> pinUntilThePeerDies(peer, next, acknowledged, halfway));
+            client.start();
+            clients.add(client);
+        }
+        assertThat(halfway.await(3, TimeUnit.MINUTES)).as(peer::log).isTrue();
+        peer.kill();
+        for (Thread client : clients) {
+            client.join();
+        }
+        assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(PINS / 2);
+        peer.start();
+        List<String> lost = new ArrayList<>();
+        for (String cid : acknowledged) {
+            if (peer.get("/allocations/" + cid).status() != 200) {
+                lost.add(cid);
+            }
+        }
+        assertThat(lost).isEmpty();
+    }
+
+    @Test
+    @Order(5)
+    void aSecondDaemonOnTheSameFolderRefusesAndNamesTheFirst() {
+        PeerStarts.record();
+        Program.Result second = peer.service("daemon");
+
+        assertThat(second.exitCode()).isEqualTo(1);
+        assertThat(second.out() + second.err()).contains(Long.toString(peer.pid()));
+    }
+
+    @Test
+    @Order(6)
+    void thePeerStopsCleanlyAndExportsTheImportedPin() {
+        assertThat(peer.stop()).isZero();
+        assertThat(peer.service("state", "export").expectSuccess()).contains("\"name\":\"imported\"");
     }
 
     private static void withoutWaitingForContent(ObjectNode json) {
