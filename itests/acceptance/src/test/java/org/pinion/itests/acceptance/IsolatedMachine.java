@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Children;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 
 /**
@@ -109,6 +110,7 @@ final class IsolatedMachine implements AutoCloseable {
                 .redirectOutput(home.resolve("daemon.log").toFile());
         builder.environment().put("COMMAND", "exec " + command);
         daemon = Children.register(builder.start());
+        PeerStarts.record();
         awaitLog(logged);
     }
 
