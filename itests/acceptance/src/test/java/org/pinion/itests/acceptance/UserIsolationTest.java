@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,10 +35,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.RunningNode;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TeamPeer;
+import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Two users with the role {@code own} on one peer: neither can see or change the other's requests, through any API. */
 @Extended
+@UsesSharedCluster
 @Timeout(180)
 class UserIsolationTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -49,7 +52,7 @@ class UserIsolationTest {
     @TempDir
     static Path folder;
 
-    private static TeamPeer team;
+    private static TestPeer peer;
     private static int rest;
     private static String admin;
     private static String alice;
@@ -61,12 +64,12 @@ class UserIsolationTest {
     private static String plansRequest;
 
     @BeforeAll
-    static void start() throws Exception {
-        team = new TeamPeer(folder.resolve("peer"));
-        rest = team.peer().apiPort();
-        admin = team.addUser("root", "admin");
-        alice = team.addUser("alice", "own");
-        bob = team.addUser("bob", "own");
+    static void addUsers(SharedClusters shared) throws Exception {
+        peer = shared.withUsers().peer(0);
+        rest = peer.apiPort();
+        admin = SharedClusters.ADMIN_TOKEN;
+        alice = addUser("alice");
+        bob = addUser("bob");
         plans = add(alice, "name=plans&meta-project=merger", "alice's plans");
         Await.until(
                 "the size of Alice's pin",
@@ -76,17 +79,20 @@ class UserIsolationTest {
                                 .contains("\"size\"")
                         ? ""
                         : "unknown",
-                team.peer()::log);
-        plansRequest = json(call(alice, "GET", team.servicePort(), "/pins/" + plans))
+                peer::log);
+        plansRequest = json(call(alice, "GET", peer.port("pinsvcapi"), "/pins/" + plans))
                 .path("requestid")
                 .asText();
     }
 
-    @AfterAll
-    static void stop() {
-        if (team != null) {
-            team.close();
-        }
+    private static String addUser(String name) throws IOException, InterruptedException {
+        TokenClient administrator = new TokenClient(admin);
+        administrator.require(peer, "POST", "/users/isolated-" + name);
+        return administrator.create(peer, "isolated-" + name, "own", "isolated").token();
+    }
+
+    private static String shell(String line) {
+        return peer.service("shell", "-c", line).expectSuccess();
     }
 
     @AfterEach
@@ -100,13 +106,13 @@ class UserIsolationTest {
 
     @Test
     void aSecondAddWithAnExpiryDoesNotEndTheFirstUsersPin() throws Exception {
-        String cid = add(alice, "name=forever", "shared bytes");
+        String cid = add(alice, "name=forever", "bytes of two users");
 
-        HttpResponse<String> second = upload(bob, rest, "/add?merge=true&name=brief&expire-in=1h", "shared bytes");
+        HttpResponse<String> second = upload(bob, rest, "/add?merge=true&name=brief&expire-in=1h", "bytes of two users");
 
         assertThat(second.headers().firstValue("X-Pinion-Already-Pinned")).isEmpty();
         assertThat(second.body()).contains(cid).doesNotContain("already");
-        assertThat(add(bob, "name=brief&expire-in=1h", "shared bytes")).isEqualTo(cid);
+        assertThat(add(bob, "name=brief&expire-in=1h", "bytes of two users")).isEqualTo(cid);
         assertThat(allocation(admin, cid).path("expire_at").asText()).startsWith("0001-");
         assertThat(allocation(alice, cid).path("expire_at").asText()).startsWith("0001-");
         assertThat(allocation(alice, cid).path("name").asText()).isEqualTo("forever");
@@ -114,7 +120,7 @@ class UserIsolationTest {
         assertThat(allocation(bob, cid).path("name").asText()).isEqualTo("brief");
 
         json(call(bob, "DELETE", rest, "/pins/" + cid));
-        assertThat(call(alice, "GET", rest, "/content/cat?path=forever").body()).isEqualTo("shared bytes");
+        assertThat(call(alice, "GET", rest, "/content/cat?path=forever").body()).isEqualTo("bytes of two users");
         json(call(alice, "DELETE", rest, "/pins/" + cid));
         assertThat(call(admin, "GET", rest, "/allocations/" + cid).statusCode()).isEqualTo(404);
     }
@@ -131,13 +137,12 @@ class UserIsolationTest {
 
     @Test
     void anImportedPinOutlivesTheRequestOfAUserWhoHadItFirst() throws Exception {
-        String carol = team.addUser("carol", "own");
+        String carol = addUser("carol");
         String cid = add(carol, "", "also imported");
         Path token = Files.writeString(folder.resolve("token"), carol);
 
-        String service = "http://127.0.0.1:" + team.servicePort();
-        team.peer()
-                .ctl("--token", admin, "import", "pinning-service", "--token-file", token.toString(), service)
+        String service = "http://127.0.0.1:" + peer.port("pinsvcapi");
+        peer.ctl("--token", admin, "import", "pinning-service", "--token-file", token.toString(), service)
                 .expectSuccess();
         json(call(carol, "DELETE", rest, "/pins/" + cid));
 
@@ -182,16 +187,16 @@ class UserIsolationTest {
     void anotherUsersRequestLooksLikeOneThatDoesNotExistInThePinningService() throws Exception {
         String unknown = plansRequest.substring(1) + plansRequest.charAt(0);
         for (String attempt : List.of("GET /pins/$", "DELETE /pins/$", "POST /pins/$ {\"cid\":\"bafkqaaa\"}")) {
-            assertIndistinguishable(team.servicePort(), attempt, plansRequest, unknown);
-            assertIndistinguishable(team.servicePort(), attempt, plans, NOBODYS);
+            assertIndistinguishable(peer.port("pinsvcapi"), attempt, plansRequest, unknown);
+            assertIndistinguishable(peer.port("pinsvcapi"), attempt, plans, NOBODYS);
         }
-        assertIndistinguishable(team.servicePort(), "GET /pins?cid=$", plans, NOBODYS);
-        assertIndistinguishable(team.servicePort(), "GET /pins?name=$", "plans", "nothing");
+        assertIndistinguishable(peer.port("pinsvcapi"), "GET /pins?cid=$", plans, NOBODYS);
+        assertIndistinguishable(peer.port("pinsvcapi"), "GET /pins?name=$", "plans", "nothing");
     }
 
     @Test
     void anotherUsersPinLooksLikeOneThatDoesNotExistInKubosCommands() throws Exception {
-        for (int port : new int[] {team.proxyPort(), team.rpcPort()}) {
+        for (int port : new int[] {peer.port("ipfsproxy"), peer.port("kuborpc")}) {
             for (String command : List.of(
                     "pin/ls?arg=$",
                     "pin/ls/$",
@@ -231,9 +236,9 @@ class UserIsolationTest {
                 "GET /pins?local=true&filter=pinned", rest,
                 "GET /pins?limit=100", rest,
                 "GET /bulk/export", rest,
-                "GET /pins?status=pinned", team.servicePort(),
-                "POST /api/v0/pin/ls?names=true", team.proxyPort(),
-                "POST /api/v0/pin/ls?stream=true", team.rpcPort());
+                "GET /pins?status=pinned", peer.port("pinsvcapi"),
+                "POST /api/v0/pin/ls?names=true", peer.port("ipfsproxy"),
+                "POST /api/v0/pin/ls?stream=true", peer.port("kuborpc"));
         for (Map.Entry<String, Integer> list : lists.entrySet()) {
             String[] words = list.getKey().split(" ", -1);
             HttpResponse<String> bobs = call(bob, words[0], list.getValue(), words[1]);
@@ -267,8 +272,8 @@ class UserIsolationTest {
 
     @Test
     void aUserWorksWithCtl() throws IOException {
-        Files.writeString(team.peer().folder().resolve("notes.txt"), "bob's notes");
-        String cid = ctl("add", "--quieter", "--wait", "--name", "notes", "notes.txt")
+        Path notes = Files.writeString(folder.resolve("notes.txt"), "bob's notes");
+        String cid = ctl("add", "--quieter", "--wait", "--name", "notes", notes.toString())
                 .strip();
 
         assertThat(ctl("cat", "notes")).isEqualTo("bob's notes");
@@ -277,12 +282,12 @@ class UserIsolationTest {
         assertThat(ctl("pin", "update", "--wait", cid, "bafkqaatine")).contains("notes");
         assertThat(ctl("pin", "ls")).contains(cid, "bafkqaatine").doesNotContain(plans);
         ctl("pin", "rm", "--wait", cid);
-        assertThat(ctl("id")).contains(team.peer().id());
+        assertThat(ctl("id")).contains(peer.id());
     }
 
     @Test
     void withoutTheRequestsUsersGet503AndNeverTheWholePinSet() throws Exception {
-        team.shell("bundle:stop org.pinion.access.requests");
+        shell("bundle:stop org.pinion.access.requests");
         try {
             // Each call waits some seconds for the bundle, so they run at once.
             List<CompletableFuture<HttpResponse<Void>>> responses = Stream.of(
@@ -291,28 +296,27 @@ class UserIsolationTest {
                             TeamPeer.request(bob, rest, "/events"),
                             TeamPeer.request(bob, rest, "/content/cat?path=plans"),
                             TeamPeer.request(bob, rest, "/bulk/unpin").POST(HttpRequest.BodyPublishers.ofString(plans)),
-                            TeamPeer.request(bob, team.servicePort(), "/pins"),
-                            TeamPeer.request(bob, team.proxyPort(), "/api/v0/pin/ls?stream=true"),
-                            TeamPeer.request(bob, team.rpcPort(), "/api/v0/pin/rm?arg=" + plans)
+                            TeamPeer.request(bob, peer.port("pinsvcapi"), "/pins"),
+                            TeamPeer.request(bob, peer.port("ipfsproxy"), "/api/v0/pin/ls?stream=true"),
+                            TeamPeer.request(bob, peer.port("kuborpc"), "/api/v0/pin/rm?arg=" + plans)
                                     .POST(HttpRequest.BodyPublishers.noBody()))
                     .map(request ->
                             RunningNode.CLIENT.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding()))
                     .toList();
 
-            assertThat(team.shell("cluster:pin-ls")).contains(plans);
+            assertThat(shell("cluster:pin-ls")).contains(plans);
             for (CompletableFuture<HttpResponse<Void>> response : responses) {
                 assertThat(response.get().statusCode())
                         .as(response.get().uri().toString())
                         .isEqualTo(503);
             }
         } finally {
-            team.shell("bundle:start org.pinion.access.requests");
+            shell("bundle:start org.pinion.access.requests");
         }
     }
 
     private static String ctl(String... arguments) {
-        return team.peer()
-                .ctl(Stream.concat(Stream.of("--token", bob), Stream.of(arguments))
+        return peer.ctl(Stream.concat(Stream.of("--token", bob), Stream.of(arguments))
                         .toArray(String[]::new))
                 .expectSuccess();
     }
@@ -327,7 +331,11 @@ class UserIsolationTest {
         String[] words = (attempt.replace("$", value) + " ").split(" ", 3);
         HttpResponse<String> response = TeamPeer.send(TeamPeer.request(bob, port, words[1])
                 .method(words[0], HttpRequest.BodyPublishers.ofString(words[2].strip())));
-        return response.statusCode() + " " + response.headers().map().keySet() + " "
+        // A response that overtakes the request's body ends the connection, which depends on timing alone.
+        List<String> headers = response.headers().map().keySet().stream()
+                .filter(name -> !name.equalsIgnoreCase("connection"))
+                .toList();
+        return response.statusCode() + " " + headers + " "
                 + response.body().replace(value, "$").replaceAll("20\\d\\d-\\d\\d-\\d\\dT[^\"]*", "TIME");
     }
 
