@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.ByteArrayOutputStream;
@@ -25,13 +24,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,11 +48,15 @@ import org.pinion.ipld.dag.car.CarWriter;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.SharedClusters;
+import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** {@code import} from our own pinning service, and from a server that imitates a failing Kubo. */
 @Extended
+@UsesSharedCluster
 class ImportTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -69,6 +71,9 @@ class ImportTest {
                 .init(TestCluster.SECRET, json -> {
                     NodeContent.enableReading(json);
                     json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s");
+                    // As shipped. With the tests' five seconds the retries keep step with the import's polls, which then
+                    // may never see the error between two attempts.
+                    json.withObject("/cluster").put("pin_recover_interval", "12m");
                 })
                 .start();
     }
@@ -79,30 +84,30 @@ class ImportTest {
     }
 
     @Test
-    void thePinsOfAServiceArriveWithNamesMetadataAndContent() throws Exception {
-        int port = TestPeer.freePort();
-        try (TestPeer service = new TestPeer("service", folder.resolve("service"))
-                .init("ab".repeat(32), json -> {
-                    ObjectNode api = json.withObject("/api/pinsvcapi");
-                    api.put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port);
-                    api.putObject("basic_auth_credentials").put("ada", "lovelace");
-                })
-                .start()) {
-            String url = "http://127.0.0.1:" + port;
-            NodeContent site =
-                    NodeContent.add(service, "a site", "--wait", "--name", "site", "--metadata", "owner=ada");
+    void thePinsOfAServiceArriveWithNamesMetadataAndContent(SharedClusters shared) throws Exception {
+        TestPeer service = shared.withUsers().peer(0);
+        TokenClient admin = new TokenClient(SharedClusters.ADMIN_TOKEN);
+        admin.require(service, "POST", "/users/emigrant");
+        TokenClient user = admin.create(service, "emigrant", "own", "import");
+        String token = user.token();
+        try {
+            String url = "http://127.0.0.1:" + service.port("pinsvcapi");
+            String file = Files.writeString(folder.resolve("site"), "a site that moves")
+                    .toString();
+            String added = service.ctl("--token", token, "add", "-Q", "--wait", "--name=site", "--metadata=owner=ada", file)
+                    .expectSuccess();
+            NodeContent site = new NodeContent(added.strip(), "a site that moves");
             String unavailable =
                     Cid.v1(Cid.RAW, Multihash.sha256(new byte[] {1})).toString();
             // More metadata than fits into a request line.
             Map<String, String> large = Map.of("notes", "x".repeat(6000));
-            String token = token(url);
             for (Map<String, ?> pin : List.of(Map.of("cid", unavailable), Map.of("cid", "bafkqaaa", "meta", large))) {
                 send(HttpRequest.newBuilder(URI.create(url + "/pins"))
                         .header("Authorization", "Bearer " + token)
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(pin))));
             }
-            String before = service.get("/allocations").body();
+            String before = user.require(service, "GET", "/allocations");
             String tokenFile =
                     Files.writeString(folder.resolve("token"), token + "\n").toString();
 
@@ -131,29 +136,20 @@ class ImportTest {
             assertThat(site.isStoredOn(peer)).isTrue();
             assertThat(peer.get("/allocations/" + site.cid()).body()).contains("\"owner\":\"ada\"");
             assertThat(peer.get("/allocations/bafkqaaa").body()).contains(large.get("notes"));
-            assertThat(service.get("/allocations").body()).isEqualTo(before);
+            assertThat(user.require(service, "GET", "/allocations")).isEqualTo(before);
 
             peer.with("PINNING_SERVICE_TOKEN", token);
             List<JsonNode> second = peer.ctlJsonObjects("import", "pinning-service", "--status", "pinned", url);
             assertThat(second.get(second.size() - 1).at("/summary/present").asInt())
                     .isEqualTo(2);
+        } finally {
+            service.ctl("requests", "rm", "emigrant").expectSuccess();
         }
     }
 
-    private static String token(String url) throws IOException, InterruptedException {
-        String credentials = Base64.getEncoder().encodeToString("ada:lovelace".getBytes(StandardCharsets.UTF_8));
-        return send(HttpRequest.newBuilder(URI.create(url + "/token"))
-                        .header("Authorization", "Basic " + credentials)
-                        .POST(HttpRequest.BodyPublishers.noBody()))
-                .path("token")
-                .asText();
-    }
-
-    private static JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpResponse<String> response = HttpClient.newHttpClient()
-                .send(request.version(HttpClient.Version.HTTP_1_1).build(), HttpResponse.BodyHandlers.ofString());
+    private static void send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response = TeamPeer.send(request.timeout(Duration.ofSeconds(60)));
         assertThat(response.statusCode()).as(response.body()).isLessThan(300);
-        return JSON.readTree(response.body());
     }
 
     private static Block raw(String text) {
