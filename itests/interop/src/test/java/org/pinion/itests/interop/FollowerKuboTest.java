@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -56,12 +57,14 @@ class FollowerKuboTest {
                     + kubo.add(owner.ctl("follower-template").expectSuccess());
             List<String> run = List.of(Program.named(PROGRAM), "theirs", "run", "--init", template);
             try (ForeignProcess follower = ForeignProcess.start(folder, environment, run)) {
+                PeerStarts.record();
                 awaitPins(kubo, follower, Set.of(earlier + " recursive", made + " recursive"));
             }
 
             owner.ctl("pin", "rm", "--ns", made).expectSuccess();
             owner.ctl("pin", "add", "--ns", "--mode", "direct", made).expectSuccess();
             try (ForeignProcess follower = ForeignProcess.start(folder, environment, run)) {
+                PeerStarts.record();
                 awaitPins(kubo, follower, Set.of(earlier + " recursive", made + " direct"));
             }
 

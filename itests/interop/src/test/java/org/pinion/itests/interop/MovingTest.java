@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.ManualSection;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 
 /** One peer's folder, run by the reference, then by us, then by the reference again, with the commands of the migration page. */
@@ -57,6 +58,7 @@ class MovingTest {
             assertThat(run(mover, work, steps.block(1) + steps.block(2))).contains("1.1.6+pinion.");
             assertThat(steps.block(3)).isEqualTo("ipfs-cluster-service daemon\n");
             mover.start(Path.of(Program.named("ipfs-cluster-service")));
+            PeerStarts.record();
             cluster.awaitWhole();
             assertThat(mover.json("/id").path("id").asText()).isEqualTo(id);
             assertThat(mover.json("/id").path("version").asText()).contains("pinion");
