@@ -4,7 +4,7 @@
 
   <groupId>org.pinion</groupId>
   <artifactId>pinion</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Pinion</name>
   <description>One shared set of pins on many IPFS peers, as OSGi bundles on Apache Karaf.</description>
@@ -140,12 +140,17 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
     <pinion.test.jvm>"@${maven.multiModuleProjectDirectory}/etc/build/test-jvm.options"</pinion.test.jvm>
-    <!-- JVMs for the modules whose tests start peers. While one test waits for its peers, another can use the processors. -->
-    <pinion.test.forks>3</pinion.test.forks>
+    <pinion.test.heap>512m</pinion.test.heap>
+    <!-- Test classes that run at the same time. While one waits, another can use the CPU. -->
+    <pinion.test.parallelism>3</pinion.test.parallelism>
+    <!-- Whether those classes run as threads of one JVM, in which they can share peers. -->
+    <pinion.test.threads>false</pinion.test.threads>
+    <pinion.test.marker />
     <pinion.test.reporting>junit.platform.reporting.open.xml.enabled = false</pinion.test.reporting>
 
     <acme4j.version>4.0.0</acme4j.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.6</assertj.version>
     <bnd.version>7.3.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -182,6 +187,7 @@
     <selenium.version>4.53.0</selenium.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <spotbugs.version>4.9.8</spotbugs.version>
     <standardwebhooks.version>1.1.1</standardwebhooks.version>
   </properties>
 
@@ -683,6 +689,11 @@
         <version>${msgpack.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
+      </dependency>
+      <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
@@ -929,12 +940,17 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-Xmx512m ${pinion.test.jvm}</argLine>
+            <argLine>-Xmx${pinion.test.heap} ${pinion.test.jvm} ${pinion.test.marker}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>
                 jqwik.database = ${project.build.directory}/jqwik-database
                 jqwik.reporting.onlyfailures = true
+                junit.jupiter.execution.parallel.enabled = ${pinion.test.threads}
+                junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                junit.jupiter.execution.parallel.config.strategy = fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism = ${pinion.test.parallelism}
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${pinion.test.parallelism}
                 ${pinion.test.reporting}
               </configurationParameters>
             </properties>
@@ -1000,6 +1016,26 @@
     </pluginManagement>
 
     <plugins>
+      <!-- The version stands in .mvn/maven.config. Installed and published POMs get it in place of the placeholder. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <id>version</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <!-- ./pinion check calls the enforcer and the formatter. -->
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -1127,7 +1163,7 @@ Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
     </profile>
     <!--
       With -Dpinion.reports=FOLDER: JUnit's own reports, which etc/build/TestSummary.java reads. Those of Surefire
-      omit a class whose @BeforeAll skips it.
+      omit a class whose @BeforeAll skips it. Each test JVM also leaves a file FOLDER.PID.jvm, by which it is counted.
     -->
     <profile>
       <id>reports</id>
@@ -1137,6 +1173,7 @@ Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
         </property>
       </activation>
       <properties>
+        <pinion.test.marker>"-Xlog:gc+init:file=${pinion.reports}.%p.jvm"</pinion.test.marker>
         <pinion.test.reporting>
           junit.platform.reporting.open.xml.enabled = true
           junit.platform.reporting.output.dir = ${pinion.reports}/${project.artifactId}/{uniqueNumber}

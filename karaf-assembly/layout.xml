@@ -92,9 +92,9 @@
       </manifest>
     </jar>
 
-    <!-- What tells one build of the distribution from another. etc/build/build.sh replaces the manual without a new assembly. -->
+    <!-- What tells one build of the distribution from another. etc/build/build.sh replaces the manual and the commit without a new assembly. -->
     <checksum algorithm="SHA-256" totalproperty="stamp" todir="${project.build.directory}/checksums">
-      <fileset dir="${dist}" excludes="lib/programs/stamp,manual/**" />
+      <fileset dir="${dist}" excludes="lib/programs/stamp,lib/programs/commit,manual/**" />
     </checksum>
     <echo file="${dist}/lib/programs/stamp">${stamp}
 </echo>

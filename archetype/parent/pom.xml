@@ -5,7 +5,7 @@
 
   <groupId>org.pinion</groupId>
   <artifactId>pinion-component</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Pinion :: archetype :: parent</name>
   <description>Parent of components for Pinion: the contracts to compile against, their tests, and a bundle as the result.</description>
@@ -38,7 +38,7 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The peer that components are built for: any with the same major versions of the contracts takes them. -->
-    <pinion.version>0.1.0</pinion.version>
+    <pinion.version>${revision}</pinion.version>
 
     <bnd.version>7.3.0</bnd.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -137,6 +137,27 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- Writes the version into this POM when it is installed or published. Components do not inherit it. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <inherited>false</inherited>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <id>version</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>

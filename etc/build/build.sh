@@ -95,7 +95,7 @@ update_bundles() {
 
 build_bundles() {
     local module changed=() all=''
-    if changed_since bundles pom.xml LICENSE NOTICE bundles/{*,*/*}/{pom.xml,bnd.bnd}; then
+    if changed_since bundles pom.xml .mvn/maven.config LICENSE NOTICE bundles/{*,*/*}/{pom.xml,bnd.bnd}; then
         all=1
     fi
     for module in $(modules bundles/); do
@@ -118,9 +118,19 @@ build_manual() {
     local module=karaf-assembly/manual
     # shellcheck disable=SC2046 # these paths have no blanks
     if [ ! -e $module/target/inputs.txt ] || ! is_installed $module ||
-        changed_since manual pom.xml docs $module/{pom.xml,src/main} $(<$module/target/inputs.txt); then
+        changed_since manual pom.xml .mvn/maven.config docs $module/{pom.xml,src/main} $(<$module/target/inputs.txt); then
         rm -f "$stamps/manual"
         stamped manual render_manual
+    fi
+}
+
+# For `version --commit`. The file is rewritten only when it changes, because the archive is packed again then.
+record_commit() {
+    local commit file=$dist/lib/programs/commit
+    if [ ! -e .git ] || ! commit=$(git describe --always --dirty --abbrev=8 --exclude '*' 2>/dev/null); then
+        rm -f "$file"
+    elif ! grep -qsFx "$commit" "$file"; then
+        echo "$commit" >"$file"
     fi
 }
 
@@ -130,12 +140,13 @@ build_distribution() {
         changed_since distribution "$stamps/bundles" etc/karaf features/{pom.xml,src} karaf-assembly/{*.xml,src,programs/pom.xml}; then
         rm -rf "$stamps/distribution" karaf-assembly/{,programs/}target
         stamped distribution step "assembling the distribution" \
-            maven -Pmain-only -Dassembly.skipAssembly install -pl features,karaf-assembly/programs,karaf-assembly
+            maven -Pmain-only -Dassembly.skipAssembly install -pl features,karaf-assembly/programs,karaf-assembly || return
     fi
+    record_commit
 }
 
 build_tarball() {
-    compgen -G "karaf-assembly/target/*.tar.gz" >/dev/null && ! changed_since tarball "$stamps"/{distribution,manual} ||
+    compgen -G "karaf-assembly/target/*.tar.gz" >/dev/null && ! changed_since tarball "$stamps"/{distribution,manual} "$dist/lib/programs/commit" ||
         stamped tarball step "packing the .tar.gz" maven -f karaf-assembly assembly:single@archive
 }
 
@@ -166,7 +177,7 @@ build_test_support() {
 # What authors of components and clients compile against, with sources and Javadoc.
 build_sdk() {
     local sdk=(bundles/{ipld/multiformats,spi,common,json,toolkit,client,cli/catalogue} itests/testkit archetype/parent archetype)
-    if changed_since sdk pom.xml "${sdk[@]/%//pom.xml}" "${sdk[@]/%//src/main}" || ! is_installed itests/testkit; then
+    if changed_since sdk pom.xml .mvn/maven.config "${sdk[@]/%//pom.xml}" "${sdk[@]/%//src/main}" || ! is_installed itests/testkit; then
         rm -rf {archetype,itests/testkit}/target/classes
         stamped sdk step "installing the archetype, sources and Javadoc" \
             maven -T2 -Pmain-only,publish install -pl "$(printf '%s\n' "${sdk[@]}" | comma_separated)"

@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.pinion</groupId>
     <artifactId>pinion</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,7 +14,8 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <forkCount>${pinion.test.forks}</forkCount>
+    <pinion.test.threads>true</pinion.test.threads>
+    <pinion.test.heap>1536m</pinion.test.heap>
   </properties>
 
   <dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.pinion</groupId>
     <artifactId>pinion</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -14,7 +14,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- A simulation uses one core, and this module is the last of its stage. -->
+    <!-- A simulation uses one core. -->
     <forkCount>2</forkCount>
   </properties>
 

@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.pinion</groupId>
     <artifactId>pinion</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
@@ -33,6 +33,10 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.karaf</groupId>

@@ -18,7 +18,7 @@ public final class Versions {
     /** Version of the reference whose behaviour is offered. */
     public static final String REFERENCE = "1.1.6";
     /** Version of Pinion itself. */
-    public static final String PINION = "0.1.0";
+    public static final String PINION = ProjectVersion.VALUE;
     /** What {@code /version}, the ID object and the commands show. */
     public static final String FULL = REFERENCE + "+pinion." + PINION;
     /** How a host names itself in identify. */

@@ -13,7 +13,7 @@
  */
 /** The cluster service: what APIs and the shell call. */
 @Export
-@Version("1.10.0")
+@Version("1.10.1")
 @NullMarked
 package org.pinion.spi.cluster;
 

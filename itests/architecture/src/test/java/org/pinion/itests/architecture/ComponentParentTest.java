@@ -34,7 +34,7 @@ class ComponentParentTest {
         String pinion = theirs.remove("pinion.version");
 
         assertThat(ours).containsAllEntriesOf(theirs);
-        assertThat(pinion).isEqualTo(version(ROOT)).isEqualTo(version(PARENT));
+        assertThat(pinion).isEqualTo("${revision}");
     }
 
     @Test
@@ -42,12 +42,6 @@ class ComponentParentTest {
         String plugin = "<artifactId>(maven-[a-z]+-plugin)</artifactId>\\s*<version>([^<]+)</version>";
 
         assertThat(matches(ROOT, plugin)).containsAllEntriesOf(matches(PARENT, plugin));
-    }
-
-    private static String version(Path pom) {
-        return matches(pom, "(<packaging>)?<version>([0-9.]+)</version>\\s*<packaging>pom").values().stream()
-                .findFirst()
-                .orElseThrow();
     }
 
     private static Map<String, String> matches(Path pom, String pattern) {

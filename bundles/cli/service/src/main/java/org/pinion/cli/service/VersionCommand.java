@@ -13,21 +13,41 @@
  */
 package org.pinion.cli.service;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.spi.cluster.Versions;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /** Prints the version. */
 @Command(name = "version", header = "Prints the version")
 final class VersionCommand implements Callable<Integer> {
+    /** The file of the distribution into which the build writes its commit. */
+    private static final String COMMIT_FILE = "lib/programs/commit";
+
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private ServiceCommand program;
 
+    @Option(names = "--commit", description = "also print the Git commit from which this distribution was built")
+    private boolean withCommit;
+
     @Override
-    public Integer call() {
-        program.surroundings.out().println(Versions.FULL);
+    public Integer call() throws IOException {
+        program.surroundings.out().println(withCommit ? Versions.FULL + " " + commit() : Versions.FULL);
         return 0;
+    }
+
+    private static String commit() throws IOException {
+        Path file = Path.of(System.getProperty("pinion.home", ""), COMMIT_FILE);
+        if (!Files.isRegularFile(file)) {
+            throw new CommandFailed("reading the commit of " + Versions.FULL + ": " + file
+                    + " does not exist; only ./pinion build in a Git clone writes it");
+        }
+        return Files.readString(file).strip();
     }
 }

@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -142,6 +143,22 @@ class MainTest {
         assertThat(out()).isEqualTo(Versions.FULL + "\n");
         assertThat(run("--version")).isZero();
         assertThat(out()).isEqualTo("ipfs-cluster-service version " + Versions.FULL + "\n");
+    }
+
+    @Test
+    void theVersionShowsTheCommitOnRequestOrSaysWhyItIsUnknown() throws IOException {
+        System.setProperty("pinion.home", dir.toString());
+        try {
+            assertThat(run("version", "--commit")).isEqualTo(1);
+            assertThat(err()).contains("lib/programs/commit does not exist");
+
+            Files.writeString(
+                    Files.createDirectories(dir.resolve("lib/programs")).resolve("commit"), "71acb04f\n");
+            assertThat(run("version", "--commit")).isZero();
+            assertThat(out()).isEqualTo(Versions.FULL + " 71acb04f\n");
+        } finally {
+            System.clearProperty("pinion.home");
+        }
     }
 
     @Test
