@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Children;
@@ -58,6 +59,9 @@ class StockKarafTest {
     }
 
     @Test
+    @EnabledForJreRange(
+            maxVersion = 23,
+            disabledReason = "Karaf's own launcher needs a security manager, which Java 24 removed")
     void theRecipeGivesAReadyPeerWithTheClusterCommands() throws Exception {
         Map<String, String> environment = environment();
         unpackKaraf();

@@ -17,16 +17,31 @@ import java.io.IOException;
 import java.net.URL;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.jar.JarFile;
 import org.apache.karaf.main.Main;
+import org.osgi.framework.hooks.weaving.WeavingHook;
 
 /**
  * Karaf's launcher, without its search of the program's class path for {@code Karaf-Activator} headers. No jar there has one,
- * and the search would verify BouncyCastle's signature and keep every manifest in memory.
+ * and the search would verify BouncyCastle's signature and keep every manifest in memory. On newer versions of Java it installs
+ * the {@link SubjectLookupWeaver}.
  */
 final class KarafMain extends Main {
+    private final AtomicBoolean needsWeaver =
+            new AtomicBoolean(Runtime.version().feature() >= SubjectLookupWeaver.FIRST_JAVA);
+
     KarafMain() {
         super(new String[0]);
+    }
+
+    /** Karaf first calls this after it has created the framework, and before the shell's bundles load any class. */
+    @Override
+    protected void setStartLevel(int level) {
+        if (needsWeaver.getAndSet(false)) {
+            getFramework().getBundleContext().registerService(WeavingHook.class, new SubjectLookupWeaver(), null);
+        }
+        super.setStartLevel(level);
     }
 
     @Override
