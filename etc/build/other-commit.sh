@@ -11,7 +11,7 @@
 # limitations under the License.
 
 # shellcheck shell=bash disable=SC2154
-# Sourced with $root as the working folder, after a build of this checkout: builds the distribution of another commit.
+# Sourced with $root as the working folder. After a build of this checkout, it builds the distribution of another commit.
 
 # link_repository FOLDER: a view of Maven's local repository without Pinion's artifacts.
 link_repository() {
@@ -24,10 +24,11 @@ link_repository() {
     done
 }
 
-# build_commit COMMIT FOLDER: does nothing if FOLDER exists. The commit's artifacts have the same version as this checkout's, so
-# they must not get into the same repository.
+# build_commit COMMIT FOLDER [PACKAGES]: builds the commit's .tar.gz and unpacks it as FOLDER, unless that exists. With PACKAGES,
+# that folder gets what ./pinion package makes. The commit's artifacts can have the same version as this checkout's, so they must
+# not get into the same repository.
 build_commit() (
-    [ ! -d "$2" ] || return 0
+    [ ! -d "${3:-$2}" ] || return 0
     if [ "$(git rev-parse --is-shallow-repository)" = true ] && ! git cat-file -e "$1" 2>/dev/null; then
         git fetch --quiet --unshallow || echo "this clone is shallow, and its history cannot be fetched" >&2
     fi
@@ -36,11 +37,25 @@ build_commit() (
     mkdir -p "${2%/*}" && git archive "$1" | tar -x -C "$sources" && cd "$sources" && link_repository "$sources/repository" || return
     profile=main-only
     grep -qF "<id>$profile</id>" pom.xml || profile=fast
-    install=(mvn -B -T2 -P"$profile" -DskipTests -Dmaven.test.skip=true -Dmaven.repo.local="$sources/repository" -Dassembly.skipAssembly install)
+    install=(mvn -B -T2 -P"$profile" -DskipTests -Dmaven.test.skip=true -Dmaven.repo.local="$sources/repository" install)
     # In early commits the distribution does not declare the bundles and programs as dependencies.
     grep -qF org.pinion.spi features/pom.xml ||
         "${install[@]}" -am -pl "$(sed -n 's,.*<module>\(bundles/.*\)</module>.*,\1,p' pom.xml | tr '\n' ,)karaf-assembly/programs" || return
-    "${install[@]}" -am -pl karaf-assembly &&
-        mv karaf-assembly/target/pinion "$2" &&
+    "${install[@]}" -am -pl karaf-assembly || return
+    if [ -n "${3:-}" ]; then
+        "${install[@]}" -Ppackages -pl karaf-assembly/packages && mv karaf-assembly/packages/target/packages "$3" || return
+    fi
+    [ ! -d "$2" ] || return 0
+    mkdir unpacked && tar -xzf karaf-assembly/target/pinion-*.tar.gz -C unpacked && mv unpacked/* "$2" &&
         PINION_WAIT_FOR_ARCHIVE=1 "$2/bin/ipfs-cluster-service" version
 )
+
+# The last release, with which contracts are compared and from which peers are upgraded.
+last_release=$(grep -v '^#' "$root/etc/build/last-release.txt")
+last_release_folder=$root/target/tools/release-$last_release
+
+# build_last_release [PACKAGES]
+build_last_release() {
+    step "building the release $last_release" build_commit "$last_release" "$last_release_folder" "$@" ||
+        fail_stage release "commit $last_release could not be built; a clone needs its whole history (git fetch --unshallow)"
+}

@@ -39,20 +39,28 @@ class AnsibleTest {
     private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
     private static final Path PACKAGES = ROOT.resolve("karaf-assembly/packages/target/packages");
 
+    /** The folder with the packages of the last release, from which the servers are upgraded. */
+    private static final String EARLIER = "PINION_EARLIER_PACKAGES";
+
+    /** Sets {@code $old} and {@code $new} to the versions of the two archives in /mnt/dist. */
+    private static final String VERSIONS = """
+            read -r old new < <(ls /mnt/dist | sed -n 's/^pinion-\\(.*\\)-linux-.*/\\1/p' | sort -V | paste -sd' ')
+            test -n "$new"
+            """;
+
     @TempDir
     private Path folder;
 
     private Debian debian() {
         assumeTrue(Files.exists(PACKAGES.resolve("SHA256SUMS")), "no packages: ./pinion package makes them");
+        assumeTrue(System.getenv(EARLIER) != null, EARLIER + " is not set: ./pinion test --long builds the release");
         Optional<Debian> debian = Debian.in(folder);
         assumeTrue(debian.isPresent(), "no Debian here");
         return debian.get();
     }
 
-    /** With the inventory that the page gives, as it is but for the address of the packages. */
-    @Test
-    void threeServersBecomeAClusterAndAreUpgradedOneAfterTheOther() throws IOException {
-        Debian debian = debian();
+    /** A folder with the playbooks, and in {@code dist} the real archives of the last release and of this build. */
+    private Path playbooksAndArchives() throws IOException {
         Path shared = Files.createDirectory(folder.resolve("shared"));
         Program.script(
                         Duration.ofMinutes(1),
@@ -61,18 +69,21 @@ class AnsibleTest {
                         """
                 cp -r "$ROOT/etc/deploy/ansible" .
                 mkdir dist
-                archive=$(ls "$PACKAGES"/pinion-*-linux-*.tar.gz)
-                cp "$archive" dist
-                # the same archive as a newer version
-                ln dist/*.tar.gz "dist/pinion-99.0.0-linux-${archive##*-linux-}"
+                cp {"$PINION_EARLIER_PACKAGES","$PACKAGES"}/pinion-*-linux-*.tar.gz dist
                 cd dist
                 sha256sum *.tar.gz >SHA256SUMS
                 """)
                 .expectSuccess();
-        String upgraded = debian.run(
+        return shared;
+    }
+
+    /** With the inventory that the page gives, as it is but for the address of the packages. */
+    @Test
+    void threeServersBecomeAClusterAndAreUpgradedOneAfterTheOther() throws IOException {
+        String upgraded = debian().run(
                         List.of("one.example.org", "two.example.org", "three.example.org"),
-                        shared,
-                        """
+                        playbooksAndArchives(),
+                        VERSIONS + """
                 cp -r /mnt/ansible /root/ansible
                 cd /root/ansible
                 cat >hosts.yml <<'END'
@@ -96,15 +107,15 @@ class AnsibleTest {
                     done
                 }
 
-                play site.yml
+                play site.yml --extra-vars ipfs_cluster_version=$old
                 token=$(to two.example.org 'cut -d= -f2 /etc/ipfs-cluster/admin.env')
                 not to three.example.org 'ipfs-cluster-ctl id'
                 together
                 cid=$(echo hello | ctl add -Q --wait -)
-                play site.yml --extra-vars ipfs_cluster_version=99.0.0
+                play site.yml --extra-vars ipfs_cluster_version=$new
                 together
                 for server in one two three; do
-                    to $server.example.org 'readlink /usr/local/bin/ipfs-cluster-service' | grep 99.0.0 >&2
+                    to $server.example.org "CLUSTER_TOKEN=$token ipfs-cluster-ctl version" | grep -F "pinion.$new" >&2
                     to $server.example.org 'systemctl show --property ExecMainStartTimestampMonotonic,ActiveEnterTimestampMonotonic --value ipfs-cluster' | paste -sd' '
                 done | sort -n
                 ctl status "$cid"
@@ -131,17 +142,12 @@ class AnsibleTest {
 
     /** One story, with the inventory that the page about it gives. */
     @Test
-    void aPeerIsInstalledConfiguredUpgradedAndRemoved() {
+    void aPeerIsInstalledConfiguredUpgradedAndRemoved() throws IOException {
         debian().run(
-                        ROOT,
-                        """
-                cp -r /mnt/etc/deploy/ansible /root/ansible
+                        playbooksAndArchives(),
+                        VERSIONS + """
+                cp -r /mnt/ansible /root/ansible
                 cd /root/ansible
-                mkdir /srv/dist
-                cp /mnt/karaf-assembly/packages/target/packages/{SHA256SUMS,pinion-*-linux-*.tar.gz} /srv/dist
-                archive=$(ls /srv/dist/*.tar.gz)
-                version=${archive#*/pinion-}
-                version=${version%%-linux-*}
                 cat >hosts.yml <<'END'
                 """
                                 + ManualSection.of("deploy/servers.md", "Many servers with Ansible")
@@ -157,8 +163,8 @@ class AnsibleTest {
                     >host_vars/two.example.org.yml
                 # names and forms of the role for IPFS Cluster
                 cat >more.yml <<END
-                dist_url: file:///srv/dist
-                ipfs_cluster_version: v$version
+                dist_url: file:///mnt/dist
+                ipfs_cluster_version: v$old
                 ipfs_cluster_listen_multiaddresses: [/ip4/127.0.0.1/tcp/9096]
                 ipfs_cluster_new: true
                 ipfs_cluster_restapi_users: [{username: ann, password: secret}]
@@ -179,12 +185,10 @@ class AnsibleTest {
                 not play site.yml --extra-vars ipfs_cluster_replication_factor_min=5
                 test "$before" = "$(systemctl show --property MainPID ipfs-cluster)"
 
-                # the same archive as a newer version
-                cp "$archive" /srv/dist/pinion-99.0.0-linux-amd64.tar.gz
-                (cd /srv/dist && sha256sum *.tar.gz >SHA256SUMS)
-                play site.yml --extra-vars ipfs_cluster_version=v99.0.0
+                ctl version | grep -F "pinion.$old"
+                play site.yml --extra-vars ipfs_cluster_version=v$new
                 test "$before" != "$(systemctl show --property MainPID ipfs-cluster)"
-                readlink /usr/local/bin/ipfs-cluster-service | grep 99.0.0
+                ctl version | grep -F "pinion.$new"
                 ctl status "$cid" | grep PINNED
 
                 play remove.yml

@@ -39,7 +39,7 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** A peer of release 986b243 beside one of this release: they answer each other's queries, and the shared jobs get done. */
+/** A peer of the last release beside one of this release: they answer each other's queries, and the shared jobs get done. */
 @Extended
 class MixedReleasesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -71,7 +71,6 @@ class MixedReleasesTest {
         HttpServer receiver = receiver();
         try (TestCluster cluster = TestCluster.of(peers)) {
             cluster.start();
-            Await.until("names are served", LIMIT, () -> old.get("/names").status() == 204 ? "" : "not yet", old::log);
             current.ctl(
                             "webhooks",
                             "add",
@@ -89,14 +88,12 @@ class MixedReleasesTest {
                         LIMIT,
                         () -> {
                             Set<JsonNode> theirs = documents(admin.require(old, "GET", path));
-                            Set<JsonNode> ours = documents(withoutNewFields(path, admin.require(current, "GET", path)));
+                            Set<JsonNode> ours = documents(admin.require(current, "GET", path));
                             return !ours.isEmpty() && ours.equals(theirs) ? "" : theirs + "\n" + ours;
                         },
                         cluster::logs);
             }
-            assertThat(current.ctl("jobs").expectSuccess())
-                    .contains("The jobs of " + old.name() + " are unknown")
-                    .doesNotContain("failing");
+            assertThat(current.ctl("jobs").expectSuccess()).doesNotContain("are unknown", "failing");
             assertThat(admin.require(
                             old, "POST", "/repair/peers/" + peers.get(0).id() + "/drain?wait=true"))
                     .contains("\"safe_to_remove\":true");
@@ -121,10 +118,5 @@ class MixedReleasesTest {
         return JSON.readerFor(JsonNode.class)
                 .<JsonNode>readValues(body.replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.Z+-]+", "TIME"))
                 .readAll(new HashSet<>());
-    }
-
-    /** The earlier release has neither the numbers of versions nor the options that follow them. */
-    private static String withoutNewFields(String path, String body) {
-        return path.startsWith("/names") ? body.replaceAll(",\"version\":[^}]*", "") : body;
     }
 }

@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -107,6 +108,47 @@ class StoredDataTest {
                 assertThat(packs.resolve("000/1.seg")).isNotEmptyFile();
                 assertHasLargeFile(peer);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
+    @Extended
+    void usersRequestsNamesAndTheTrashOfTheThirdReleaseOpenWhole(String consensus) throws Exception {
+        String requested = "QmWo2F8Udwswm9pcPM5Sx7PNt3G3PVaxAKBC5BrsVEpv5d";
+        String trashed = "QmTvTgu7DFKCRQPjQen2E1hxvf3TqVw9qs8toN9V49dFJD";
+        try (TestPeer peer = new TestPeer("old", Files.createDirectory(folder.resolve("peer")))) {
+            Path archive = Files.write(folder.resolve("data.tgz"), stored(consensus + "-986b243.tgz"));
+            Program.script(RaftPeers.LIMIT, Map.of(), peer.folder(), "tar xzf " + archive)
+                    .expectSuccess();
+            List<String> tokens = Files.readAllLines(peer.folder().resolve("tokens.txt"));
+            peer.configure(json -> json.withObject("/maintenance/trash").put("retention", "876000h"));
+            peer.start();
+
+            assertThat(peer.get("/allocations").status()).isEqualTo(401);
+            TokenClient alice = new TokenClient(tokens.get(1));
+            Await.until(
+                    "the user sees her pin alone",
+                    RaftPeers.LIMIT,
+                    () -> {
+                        String pins = alice.require(peer, "GET", "/allocations");
+                        return pins.lines().count() == 1 && pins.contains(requested) ? "" : "pins: " + pins;
+                    },
+                    peer::log);
+            peer.with("CLUSTER_TOKEN", tokens.get(0))
+                    .ctl("trash", "restore", trashed)
+                    .expectSuccess();
+            TestCluster.of(List.of(peer)).awaitStatus(peer, trashed, "pinned", 1);
+            peer.ctl("ipfs", "gc").expectSuccess();
+
+            assertThat(peer.ctl("pin", "owners", requested).expectSuccess()).containsPattern("request +alice");
+            assertThat(peer.ctl("cat", requested).expectSuccess()).isEqualTo("requested by a user");
+            assertThat(peer.ctl("cat", trashed).expectSuccess()).isEqualTo("unpinned by mistake");
+
+            String name = peer.ctlJson("name", "ls").path("path").asText();
+            assertThat(peer.ctl("cat", name).expectSuccess()).isEqualTo("second version");
+            peer.ctl("name", "rollback", "blog").expectSuccess();
+            assertThat(peer.ctl("cat", name).expectSuccess()).isEqualTo("first version");
         }
     }
 

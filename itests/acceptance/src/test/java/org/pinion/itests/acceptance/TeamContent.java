@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
@@ -82,7 +83,8 @@ final class TeamContent {
     /** Checks the tokens and the user's request at each peer, and that the pin in the trash comes back. */
     void assertUsersAndTrashOn(List<TestPeer> peers) throws IOException, InterruptedException {
         for (TestPeer peer : peers) {
-            assertThat(peer.get("/allocations").status()).isEqualTo(401);
+            assertThat(Rest.send("GET", peer.apiPort(), "/allocations").status())
+                    .isEqualTo(401);
             await(peer, "the user sees her pin alone", () -> {
                 String pins = alice.require(peer, "GET", "/allocations");
                 return pins.lines().count() == 1 && pins.contains(requested.cid()) ? "" : pins;

@@ -42,7 +42,7 @@ import org.pinion.itests.testkit.TestPeer;
  * requests, names and trash.
  */
 class UpgradeTest {
-    /** The unpacked distribution of release 986b243 or a later one. */
+    /** The unpacked distribution of the last release. */
     private static final String EARLIER = "PINION_EARLIER";
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -88,14 +88,6 @@ class UpgradeTest {
         }
         try (TestCluster cluster = TestCluster.of(peers)) {
             cluster.start();
-            for (TestPeer peer : peers) {
-                // Release 986b243 is ready before its bundles have contributed their routes.
-                Await.until(
-                        "names are served",
-                        LIMIT,
-                        () -> peer.get("/names").status() == 204 ? "" : "not yet",
-                        peer::log);
-            }
             TeamContent team = new TeamContent(peers);
             admin = team.admin();
             List<Thread> clients = new ArrayList<>();
@@ -105,12 +97,19 @@ class UpgradeTest {
                 client.start();
                 clients.add(client);
             }
+            String oldVersion = version(peers.get(0));
             for (TestPeer peer : cluster.peers()) {
                 awaitMorePins(cluster);
                 assertThat(peer.stop()).isZero();
                 awaitMorePins(cluster);
                 peer.of(Program.distribution()).start();
                 cluster.awaitAllPeersSeenBy(peer, () -> admin.require(peer, "GET", "/peers"));
+                if (peer == peers.get(0) && !earlier.equals(Program.distribution())) {
+                    assertThat(version(peer)).isNotEqualTo(oldVersion);
+                    assertThat(peer.ctl("peers", "ls", "--enc=table").expectSuccess())
+                            .as("the list tells the upgraded peer from the others")
+                            .contains(oldVersion, version(peer));
+                }
             }
             awaitMorePins(cluster);
             done.set(true);
@@ -137,6 +136,10 @@ class UpgradeTest {
         } finally {
             done.set(true);
         }
+    }
+
+    private static String version(TestPeer peer) {
+        return peer.ctlJson("version").path("version").asText();
     }
 
     private void awaitMorePins(TestCluster cluster) {
