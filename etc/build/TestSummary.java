@@ -21,13 +21,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,23 +39,29 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * Prints the time of each stage and the slowest classes, and how many tests passed, failed, were flaky and were skipped, with the
- * reason for each skip. It exits with 1 unless the run was green. It runs straight from this file, so that it works
- * after a build that failed.
+ * Prints the time of each stage, the slowest classes, the counts of peer starts and test JVMs, and how many tests passed, failed and
+ * were skipped, with the reason for each skip. It exits with 1 unless the run was green. It runs straight from this file, so that it
+ * works after a build that failed. The verdict never depends on Maven's output, in which the lines of parallel tests mix.
  *
- * <p>Arguments: the folder that test-stages.sh fills and, optionally, a file of allowed reasons; any other skip then fails the run.
- * For each stage the folder has {@code STAGE.log} with Maven's output, {@code STAGE.exit} with Maven's exit status or the reason
- * why it did not run, and JUnit's reports in the Open Test Reporting format below {@code STAGE/MODULE/}. Each line of
- * {@code times.txt} has the seconds and the name of a step or stage.
+ * <p>The first argument is the folder that test-stages.sh fills. Anywhere below it are:
+ *
+ * <ul>
+ *   <li>{@code STAGE.log}, whose name alone counts, and {@code STAGE.exit} with Maven's exit status or the reason why it did not run;
+ *   <li>JUnit's reports in the Open Test Reporting format, below {@code STAGE/};
+ *   <li>a file {@code *.jvm} for each test JVM, and in {@code peer-starts.txt} a line with the test class for each start of a peer;
+ *   <li>{@code expected-classes.txt} with the classes that some report has to have;
+ *   <li>{@code times.txt} with the seconds and the name of a step or stage on each line.
+ * </ul>
+ *
+ * <p>The options {@code --peer-starts N} and {@code --test-jvms N} set budgets. {@code --allowed-skips FILE} fails the run for any
+ * skip whose reason has no line of that file.
  */
 final class TestSummary {
-    private static final Pattern MODULE_NOT_BUILT = Pattern.compile("\\[INFO] (.+?) \\.* ?(FAILURE|SKIPPED)( \\[.*)?");
-    private static final Pattern CLASS_RAN = Pattern.compile("\\[\\w+] Tests run: [1-9].* -- in ([\\w.]+).*");
-    private static final Pattern MODULE_HAD_FAILURES = Pattern.compile("\\[ERROR] Tests run: (?!.* -- in ).*");
     private static final Pattern CLASS_IN_ID = Pattern.compile("\\[class(?:-template)?:([\\w.$]+)");
+    private static final List<String> OPTIONS = List.of("--allowed-skips", "--peer-starts", "--test-jvms");
     private static final int MAX_LINE = 200;
     private static final int MAX_NAMES = 3;
-    private static final int SLOWEST_CLASSES = 20;
+    private static final int LISTED_CLASSES = 20;
 
     private enum Status {
         SUCCESSFUL,
@@ -64,6 +72,7 @@ final class TestSummary {
     /** A test, or a container of tests such as a class, with the results of all its runs. */
     private static final class Node {
         final Set<Status> results = EnumSet.noneOf(Status.class);
+        String id = "";
         String name = "";
         String testClass = "";
         String reason = "";
@@ -72,91 +81,116 @@ final class TestSummary {
         boolean isOutermostClass;
         Instant started = Instant.EPOCH;
         Duration duration = Duration.ZERO;
+
+        boolean failed() {
+            return results.contains(Status.FAILED);
+        }
+
+        boolean ran() {
+            return failed() || results.contains(Status.SUCCESSFUL);
+        }
     }
 
+    private final Path folder;
     private final List<Node> nodes = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
+    /** A class has a node in each stage, and in each engine if it has both tests and properties. */
+    private final Map<String, Duration> classTimes = new TreeMap<>();
+
+    private TestSummary(Path folder) {
+        this.folder = folder;
+    }
+
     public static void main(String[] arguments) throws IOException {
-        Path folder = Path.of(arguments[0]);
-        List<String> allowed = arguments.length < 2
-                ? List.of("")
-                : lines(Path.of(arguments[1])).stream()
+        Map<String, String> options = new HashMap<>();
+        for (int i = 1; i < arguments.length; i += 2) {
+            if (!OPTIONS.contains(arguments[i]) || i + 1 == arguments.length) {
+                throw new IllegalArgumentException(arguments[i] + " is not one of " + OPTIONS + " with a value");
+            }
+            options.put(arguments[i], arguments[i + 1]);
+        }
+        List<String> allowed = options.containsKey("--allowed-skips")
+                ? lines(Path.of(options.get("--allowed-skips"))).stream()
                         .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                        .toList();
-        TestSummary summary = new TestSummary();
-        List<Path> logs = files(folder, 1, ".log");
-        if (logs.isEmpty()) {
-            summary.problems.add("no stage ran: " + folder + " has no log");
-        }
-        for (Path log : logs) {
-            summary.readStage(folder, log.getFileName().toString().replaceFirst("\\.log$", ""));
-        }
-        summary.printTimes(folder.resolve("times.txt"));
+                        .toList()
+                : List.of("");
+        TestSummary summary = new TestSummary(Path.of(arguments[0]));
+        summary.readStages();
+        summary.checkExpectedClasses();
+        summary.printTimes();
+        summary.printCounts(options.get("--peer-starts"), options.get("--test-jvms"));
         System.exit(summary.print(allowed) ? 0 : 1);
     }
 
-    private void readStage(Path folder, String stage) throws IOException {
+    private void readStages() throws IOException {
+        List<Path> logs = files(folder, ".log");
+        if (logs.isEmpty()) {
+            problems.add("no stage ran: " + folder + " has no log");
+        }
+        for (Path log : logs) {
+            readStage(log, log.getFileName().toString().replaceFirst("\\.log$", ""));
+        }
+        mergeStages();
+    }
+
+    /** A test counts once. If one stage skips it and another runs it, it has run; if all skip it, the last one gives the reason. */
+    private void mergeStages() {
+        nodes.stream()
+                .filter(node -> node.isOutermostClass)
+                .forEach(node -> classTimes.merge(node.testClass, node.duration, Duration::plus));
+        Comparator<Node> precedence = Comparator.comparing(Node::failed)
+                .thenComparing(Node::ran)
+                .thenComparing(node -> node.started);
         Map<String, Node> byId = new TreeMap<>();
-        Path reports = folder.resolve(stage);
-        for (Path report : files(reports, Integer.MAX_VALUE, "open-test-report.xml")) {
-            readReport(report, reports.relativize(report).getName(0).toString(), byId);
+        nodes.forEach(node -> byId.merge(node.id, node, BinaryOperator.maxBy(precedence)));
+        nodes.clear();
+        nodes.addAll(byId.values());
+    }
+
+    private void readStage(Path log, String stage) throws IOException {
+        Map<String, Node> byId = new TreeMap<>();
+        for (Path report : files(log.resolveSibling(stage), "open-test-report.xml")) {
+            readReport(report, byId);
         }
         nodes.addAll(byId.values());
 
-        Path exit = folder.resolve(stage + ".exit");
+        Path exit = log.resolveSibling(stage + ".exit");
         String status = Files.exists(exit) ? String.join(" ", lines(exit)).strip() : "it was interrupted";
-        if (!status.equals("0")) {
-            problems.add("stage " + stage + ": " + (status.matches("\\d+") ? "Maven exited with " : "") + status);
+        if (status.matches("[1-9]\\d*")) {
+            problems.add("stage " + stage + ": Maven exited with " + status + "; its output is in " + log);
+        } else if (!status.equals("0")) {
+            problems.add("stage " + stage + ": " + status);
         } else if (byId.values().stream().noneMatch(node -> node.isTest || node.results.contains(Status.SKIPPED))) {
             problems.add("stage " + stage + " found no tests");
         }
-        readLog(folder.resolve(stage + ".log"), List.copyOf(byId.values()));
     }
 
-    /** Notes the modules that did not run, and whatever Maven saw that the reports lack. */
-    private void readLog(Path log, List<Node> reported) throws IOException {
-        Set<String> classes = new HashSet<>();
-        reported.forEach(node -> classes.add(node.testClass.split("\\$", 2)[0]));
-        boolean hasFailures = reported.stream().anyMatch(node -> node.results.contains(Status.FAILED));
-        List<String> notRun = new ArrayList<>();
-        for (String colored : lines(log)) {
-            String line = colored.replaceAll("\u001b\\[[0-9;]*m", "");
-            Matcher module = MODULE_NOT_BUILT.matcher(line);
-            Matcher ran = CLASS_RAN.matcher(line);
-            if (module.matches() && !module.group(1).equals("BUILD")) {
-                if (module.group(2).equals("FAILURE")) {
-                    problems.add("module failed: " + module.group(1));
-                } else {
-                    notRun.add(module.group(1));
-                }
-            } else if (ran.matches() && classes.add(ran.group(1))) {
-                problems.add(ran.group(1) + " ran but left no report");
-            } else if (!hasFailures && MODULE_HAD_FAILURES.matcher(line).matches()) {
-                problems.add("Maven saw failures that no report has: " + line);
-            }
-        }
-        if (!notRun.isEmpty()) {
-            problems.add("modules that did not run: " + String.join(", ", notRun));
+    /** Notices a JVM that died before it wrote a report, a module that was not built, and a class that no stage selects. */
+    private void checkExpectedClasses() throws IOException {
+        Set<String> missing = new TreeSet<>(linesOfAll("expected-classes.txt"));
+        nodes.forEach(node -> missing.remove(node.testClass.split("\\$", 2)[0]));
+        if (!missing.isEmpty()) {
+            problems.add("test classes that no report has: " + missing.size() + " (" + some(List.copyOf(missing)) + ")");
         }
     }
 
     /** A rerun writes another report, in which the test has the same unique id. */
-    private void readReport(Path report, String module, Map<String, Node> byId) throws IOException {
+    private void readReport(Path report, Map<String, Node> byId) throws IOException {
         // Names and messages of tests can hold characters that XML forbids.
         String xml = new String(Files.readAllBytes(report), UTF_8)
                 .replaceAll("[\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f\\ufffe\\uffff]|&#(x[0-9a-fA-F]+|[0-9]+);", " ");
         Map<String, Node> running = new HashMap<>();
         try {
             XMLStreamReader reader = XMLInputFactory.newDefaultFactory().createXMLStreamReader(new StringReader(xml));
-            readEvents(reader, module, byId, running);
+            readEvents(reader, byId, running);
         } catch (XMLStreamException truncated) {
-            problems.add("a report of " + module + " is incomplete, as after a crash: " + report);
+            problems.add("a report is incomplete, as after the death of its JVM: " + report);
         }
         running.values().forEach(node -> node.results.add(Status.FAILED));
     }
 
-    private static void readEvents(XMLStreamReader xml, String module, Map<String, Node> byId, Map<String, Node> running)
+    private static void readEvents(XMLStreamReader xml, Map<String, Node> byId, Map<String, Node> running)
             throws XMLStreamException {
         String event = "";
         String name = "";
@@ -176,7 +210,8 @@ final class TestSummary {
                 }
                 case "uniqueId" -> {
                     String id = xml.getElementText();
-                    node = byId.computeIfAbsent(module + " " + id, key -> new Node());
+                    node = byId.computeIfAbsent(id, key -> new Node());
+                    node.id = id;
                     Matcher testClass = CLASS_IN_ID.matcher(id);
                     node.name = name;
                     node.testClass = testClass.find() ? testClass.group(1) : "";
@@ -207,21 +242,41 @@ final class TestSummary {
         return Instant.parse(event.getAttributeValue(null, "time"));
     }
 
-    private void printTimes(Path steps) throws IOException {
-        if (Files.exists(steps)) {
+    private void printTimes() throws IOException {
+        List<String> steps = linesOfAll("times.txt");
+        if (!steps.isEmpty()) {
             System.out.println("\nTime of each stage; some run side by side");
-            lines(steps).stream().map(line -> line.split(" ", 2)).forEach(step -> printTime(Long.parseLong(step[0]), step[1]));
+            steps.stream().map(line -> line.split(" ", 2)).forEach(step -> printTime(Long.parseLong(step[0]), step[1]));
         }
-        // A class with both tests and properties has a node in each engine.
-        Map<String, Duration> classes = new TreeMap<>();
-        nodes.stream()
-                .filter(node -> node.isOutermostClass)
-                .forEach(node -> classes.merge(node.testClass, node.duration, Duration::plus));
         System.out.println("\nSlowest classes");
-        classes.entrySet().stream()
+        classTimes.entrySet().stream()
                 .sorted(Map.Entry.<String, Duration>comparingByValue().reversed())
-                .limit(SLOWEST_CLASSES)
+                .limit(LISTED_CLASSES)
                 .forEach(entry -> printTime(entry.getValue().toSeconds(), entry.getKey()));
+    }
+
+    /** A budget is null where there is none. */
+    private void printCounts(String peerBudget, String jvmBudget) throws IOException {
+        List<String> starts = linesOfAll("peer-starts.txt");
+        Map<String, Integer> byClass = new TreeMap<>();
+        starts.forEach(name -> byClass.merge(name, 1, Integer::sum));
+        System.out.println(starts.isEmpty() ? "" : "\nClasses that start the most peers");
+        byClass.entrySet().stream()
+                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                .limit(LISTED_CLASSES)
+                .forEach(entry -> System.out.printf("%6s    %s%n", entry.getValue(), entry.getKey()));
+        System.out.println(starts.isEmpty() ? "Counts" : "\nCounts");
+        printCount("peer starts", starts.size(), peerBudget);
+        printCount("test JVMs", files(folder, ".jvm").size(), jvmBudget);
+    }
+
+    private void printCount(String what, int count, String budget) {
+        System.out.printf("%6s    %s%s%n", count, what, budget == null ? "" : ", of a budget of " + budget);
+        // The rerun of a flaky test starts its peers again.
+        boolean hasReruns = nodes.stream().anyMatch(node -> node.failed() && node.results.contains(Status.SUCCESSFUL));
+        if (budget != null && count > Integer.parseInt(budget) && !hasReruns) {
+            problems.add(count + " " + what + " exceed the budget of " + budget + "; docs/extend/testing.md says how to share them");
+        }
     }
 
     private static void printTime(long seconds, String name) {
@@ -244,7 +299,7 @@ final class TestSummary {
         List<Node> skipped = new ArrayList<>();
         int passed = 0;
         for (Node node : nodes) {
-            if (node.results.contains(Status.FAILED)) {
+            if (node.failed()) {
                 (node.results.contains(Status.SUCCESSFUL) ? flaky : failed).add(node);
             } else if (node.results.contains(Status.SKIPPED)) {
                 skipped.add(node);
@@ -276,8 +331,7 @@ final class TestSummary {
         skipped.forEach(node -> byReason.computeIfAbsent(node.reason, key -> new ArrayList<>()).add(node));
         byReason.forEach((reason, same) -> {
             List<String> classes = same.stream().map(node -> node.name.split(" > ", 2)[0]).distinct().toList();
-            String names = String.join(", ", classes.subList(0, Math.min(MAX_NAMES, classes.size())))
-                    + (classes.size() > MAX_NAMES ? " and " + (classes.size() - MAX_NAMES) + " more" : "");
+            String names = some(classes);
             System.out.println("  skipped " + same.size() + ": " + shortened(reason) + " (" + names + ")");
             if (allowed.stream().noneMatch(reason::contains)) {
                 problems.add("this skip is not on the list of allowed ones: " + shortened(reason) + " (" + names + ")");
@@ -285,19 +339,33 @@ final class TestSummary {
         });
     }
 
+    private static String some(List<String> names) {
+        return String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())))
+                + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
+    }
+
     private static String shortened(String text) {
         return text.length() <= MAX_LINE ? text : text.substring(0, MAX_LINE) + "...";
+    }
+
+    /** The lines of all files of that name below the folder. */
+    private List<String> linesOfAll(String name) throws IOException {
+        List<String> all = new ArrayList<>();
+        for (Path file : files(folder, name)) {
+            all.addAll(lines(file));
+        }
+        return all;
     }
 
     private static List<String> lines(Path file) throws IOException {
         return new String(Files.readAllBytes(file), UTF_8).lines().toList();
     }
 
-    private static List<Path> files(Path folder, int depth, String suffix) throws IOException {
+    private static List<Path> files(Path folder, String suffix) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.walk(folder, depth)) {
+        try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
         }
     }

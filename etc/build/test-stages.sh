@@ -13,11 +13,19 @@
 # shellcheck shell=bash
 # Sourced by ./pinion and .ci/run, after steps.sh, with pipefail set: runs Maven in stages and sums up their tests.
 # shellcheck disable=SC2154
-reports=$root/target/test-reports
+reports=${PINION_REPORTS:-$root/target/test-reports}
 
-# Reports of an earlier run must not count. .ci/run keeps those of its earlier commands, for one summary.
+# Reports of an earlier run must not count.
 forget_stages() {
-    [ -n "${PINION_KEEP_REPORTS:-}" ] || rm -rf "$reports"
+    rm -rf "$reports"
+}
+
+# expect_test_classes: the summary then fails unless the reports have every test class of the project.
+expect_test_classes() {
+    mkdir -p "$reports"
+    sed -n 's,.*<module>\(.*\)</module>.*,\1/src/test/java,p' pom.xml | while read -r sources; do
+        [ ! -d "$sources" ] || grep -rLE --include='*Test.java' '^(public )?(abstract class|interface) ' "$sources" || true
+    done | sed 's,.*/src/test/java/,,; s,\.java$,,; s,/,.,g' >"$reports/expected-classes.txt"
 }
 
 # run_stage NAME COMMAND...: COMMAND ends in a call of Maven, whose exit status is recorded and returned.
@@ -39,7 +47,7 @@ fail_stage() {
     echo "$2" >"$reports/$1.exit"
 }
 
-# summarize_stages [FILE]: fails unless all stages were green; with FILE also for a skip that FILE does not allow.
+# summarize_stages [OPTION...]: fails unless all stages were green. TestSummary.java lists the options.
 summarize_stages() {
     "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 "$root/etc/build/TestSummary.java" "$reports" "$@"
 }

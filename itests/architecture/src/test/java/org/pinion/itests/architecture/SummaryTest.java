@@ -80,11 +80,11 @@ class SummaryTest {
         Path list = reports.resolve("allowed.txt");
 
         Files.writeString(list, "# no Kubo\n\nminutes\n");
-        assertThat(red(list.toString()))
+        assertThat(red("--allowed-skips", list.toString()))
                 .contains("not on the list of allowed ones: no Kubo")
                 .doesNotContain("allowed ones: takes minutes");
         Files.writeString(list, "minutes\nKUBO_BIN\n");
-        summary(list.toString()).expectSuccess();
+        summary("--allowed-skips", list.toString()).expectSuccess();
     }
 
     @Test
@@ -107,29 +107,63 @@ class SummaryTest {
     }
 
     @Test
-    void modulesThatDidNotRunAreNotGreen() throws IOException {
-        stage("1", """
-                [INFO] Pinion :: spi ...................................... SUCCESS [ 13.450 s]
-                [INFO] Pinion :: cli :: launcher .......................... FAILURE [  0.364 s]
-                [INFO] Pinion :: cli :: service ........................... SKIPPED
-                [INFO] BUILD FAILURE
-                """, Passes.class);
+    void aFailureOfMavenIsNotGreen() throws IOException {
+        stage("1", "", Passes.class);
 
-        assertThat(red().lines().filter(line -> line.contains("PROBLEM")).map(String::strip))
-                .containsExactly(
-                        "PROBLEM stage unit: Maven exited with 1",
-                        "PROBLEM module failed: Pinion :: cli :: launcher",
-                        "PROBLEM modules that did not run: Pinion :: cli :: service");
+        assertThat(red()).contains("PROBLEM stage unit: Maven exited with 1; its output is in " + reports);
     }
 
     @Test
-    void whatMavenSawAndTheReportsLackIsNotGreen() throws IOException {
+    void mixedOutputOfParallelTestsChangesNothing() throws IOException {
         stage("0", """
-                [INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 0.2 s -- in org.pinion.LostTest
+                [INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0 -- in org.pinion.SomeTestjava.io.IOException
                 [ERROR] Tests run: 9, Failures: 1, Errors: 0, Skipped: 0
                 """, Passes.class);
 
-        assertThat(red()).contains("org.pinion.LostTest ran but left no report", "Maven saw failures");
+        assertThat(summary().expectSuccess()).contains("GREEN: 1 passed");
+    }
+
+    @Test
+    void aClassThatLeftNoReportIsNotGreen() throws IOException {
+        stage("0", "", Passes.class);
+        Path expected = reports.resolve("expected-classes.txt");
+
+        Files.write(expected, List.of(SummaryTest.class.getName()));
+        summary().expectSuccess();
+        Files.write(expected, List.of(SummaryTest.class.getName(), "org.pinion.LostTest"));
+        assertThat(red()).contains("PROBLEM test classes that no report has: 1 (org.pinion.LostTest)");
+    }
+
+    @Test
+    void aTestThatOneStageSkipsAndAnotherRunsHasRun() throws IOException {
+        NeedsKubo.hasKubo = false;
+        stage("0", "", Passes.class, NeedsKubo.class);
+        Path first = Files.createDirectory(reports.resolve("first"));
+        for (String name : List.of("unit", "unit.log", "unit.exit")) {
+            Files.move(reports.resolve(name), first.resolve(name));
+        }
+        assertThat(summary().expectSuccess()).contains("skipped 1: no Kubo");
+
+        NeedsKubo.hasKubo = true;
+        stage("0", "", Passes.class, NeedsKubo.class);
+        assertThat(summary().expectSuccess()).doesNotContain("no Kubo").contains("GREEN: 2 passed, 0 failed");
+    }
+
+    @Test
+    void peerStartsAndJvmsAreCountedAndKeptWithinTheirBudgets() throws IOException {
+        stage("0", "", Passes.class);
+        Files.write(reports.resolve("unit/peer-starts.txt"), List.of("OneTest", "TwoTest", "TwoTest"));
+        Files.createFile(reports.resolve("unit.11.jvm"));
+        Files.createFile(reports.resolve("unit.12.jvm"));
+
+        assertThat(summary("--peer-starts", "3", "--test-jvms", "2").expectSuccess())
+                .containsSubsequence(
+                        "2    TwoTest",
+                        "1    OneTest",
+                        "3    peer starts, of a budget of 3",
+                        "2    test JVMs, of a budget of 2");
+        assertThat(red("--peer-starts", "2")).contains("PROBLEM 3 peer starts exceed the budget of 2");
+        assertThat(red("--test-jvms", "1")).contains("PROBLEM 2 test JVMs exceed the budget of 1");
     }
 
     @Test
@@ -245,6 +279,18 @@ class SummaryTest {
 
         @Test
         void neverRuns() {}
+    }
+
+    @EnabledIf(IS_SAMPLE)
+    static class NeedsKubo {
+        static boolean hasKubo;
+
+        @Test
+        void usesKubo() {
+            if (!hasKubo) {
+                abort("no Kubo");
+            }
+        }
     }
 
     @EnabledIf(IS_SAMPLE)

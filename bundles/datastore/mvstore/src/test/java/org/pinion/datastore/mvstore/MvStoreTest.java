@@ -197,9 +197,10 @@ class MvStoreTest extends DatastoreContract {
     void theServiceLoaderFindsTheFactory() {
         List<DatastoreFactory> factories = ServiceLoader.load(DatastoreFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
+                .filter(factory -> factory.name().equals("mvstore"))
                 .toList();
 
-        assertThat(factories).extracting(DatastoreFactory::name).containsExactly("mvstore");
+        assertThat(factories).hasSize(1);
         try (OpenDatastore other = factories.get(0).open(folder.resolve("other"), Map.of())) {
             other.write(new WriteBatch().put(Space.META, key(1), key(2)), Durability.SYNC);
             assertThat(other.get(Space.META, key(1))).containsExactly(2);

@@ -151,9 +151,10 @@ class RocksStoreTest extends DatastoreContract {
     void theServiceLoaderFindsTheFactory() {
         List<DatastoreFactory> factories = ServiceLoader.load(DatastoreFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
+                .filter(factory -> factory.name().equals("rocksdb"))
                 .toList();
 
-        assertThat(factories).extracting(DatastoreFactory::name).containsExactly("rocksdb");
+        assertThat(factories).hasSize(1);
         try (OpenDatastore other = factories.get(0).open(folder.resolve("other"), Map.of("max_open_files", 64))) {
             other.write(new WriteBatch().put(Space.META, key(1), key(2)), Durability.SYNC);
             assertThat(other.get(Space.META, key(1))).containsExactly(2);
