@@ -153,6 +153,7 @@ cluster() {
 
 # again PLACE: starts its peer
 again() {
+    echo "$1" >>"$WORK/started-peers"
     start "$1" "$PROGRAMS/ipfs-cluster-service" daemon
     until_true ctl "$1" id
 }

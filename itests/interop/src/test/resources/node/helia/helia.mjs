@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 
-// Runs one Helia node at a time for HeliaTest, which controls it over HTTP: node helia.mjs <port>.
+// Runs one Helia node at a time for HeliaCases, which controls it over HTTP: node helia.mjs <port>.
 // The node is assembled without Helia's HTTP routers and gateways, peer discovery, DHT, UPnP and AutoTLS,
 // so it talks only to the peer that the test names.
 import fs from 'node:fs/promises'

@@ -53,6 +53,7 @@ class IpnsServerTest {
 
     @Test
     void namesResolveAfterThePublisherHasLeftAndTheServerHasRestarted() throws Exception {
+        Binaries.kubo(); // skips the test before it has started a peer
         int apiPort = TestPeer.freePort();
         String listen = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
         try (TestPeer peer = new TestPeer("server", folder.resolve("server"))) {

@@ -34,39 +34,34 @@ class KuboInCrowdTest {
     @TempDir
     Path folder;
 
+    /** Each direction has a new Kubo, because the first transfer leaves the two nodes connected. */
     @Test
-    void kuboFindsAndFetchesAFileOfOurs() throws IOException {
-        transfer(true);
-    }
-
-    @Test
-    void weFindAndFetchAFileOfKubos() throws IOException {
-        transfer(false);
-    }
-
-    private void transfer(boolean weProvide) throws IOException {
+    void eachSideFindsAndFetchesAFileOfTheOther() throws IOException {
         Path binary = Binaries.kubo();
         try (Crowd crowd = new Crowd(Crowd.USUAL_SIZE, 1);
-                CrowdNode kubo = CrowdNode.kubo(
-                        binary,
-                        folder.resolve("kubo"),
-                        NodeSetup.dhtClient(crowd.servers().get(0)));
                 CrowdNode ours = CrowdNode.pinion(
                         folder.resolve("ours"),
                         NodeSetup.dhtClient(crowd.servers().get(1)))) {
-            CrowdNode provider = (weProvide ? ours : kubo).awaitJoined();
-            CrowdNode seeker = (weProvide ? kubo : ours).awaitJoined();
-            CrowdNode.AddedFile file = provider.add(LEAVES, 1);
-            PeerId id = provider.id();
-            Await.until(
-                    "the root is findable",
-                    DEADLINE,
-                    () -> crowd.isFindable(file.root().multihash(), id) ? "" : "it is not",
-                    provider::log);
-
-            assertThat(seeker.pin(file.root(), DEADLINE).join()).as(seeker::log).isEmpty();
-            assertThat(seeker.post("cat?offline=true&arg=" + file.root()).body())
-                    .isEqualTo(file.text());
+            NodeSetup setup = NodeSetup.dhtClient(crowd.servers().get(0));
+            try (CrowdNode kubo = CrowdNode.kubo(binary, folder.resolve("seeker"), setup)) {
+                transfer(crowd, ours.awaitJoined(), kubo.awaitJoined(), 1);
+            }
+            try (CrowdNode kubo = CrowdNode.kubo(binary, folder.resolve("provider"), setup)) {
+                transfer(crowd, kubo.awaitJoined(), ours, 2);
+            }
         }
+    }
+
+    private static void transfer(Crowd crowd, CrowdNode provider, CrowdNode seeker, int seed) throws IOException {
+        CrowdNode.AddedFile file = provider.add(LEAVES, seed);
+        PeerId id = provider.id();
+        Await.until(
+                "the root is findable",
+                DEADLINE,
+                () -> crowd.isFindable(file.root().multihash(), id) ? "" : "it is not",
+                provider::log);
+
+        assertThat(seeker.pin(file.root(), DEADLINE).join()).as(seeker::log).isEmpty();
+        assertThat(seeker.post("cat?offline=true&arg=" + file.root()).body()).isEqualTo(file.text());
     }
 }

@@ -21,20 +21,28 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Three peers, one beside a Kubo daemon, two with a node inside: what one has gets to all. */
+/** Three peers, one beside a Kubo daemon, two with a node inside: what one has gets to all, and repairs Kubo's blocks. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MixedNodesTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final int CHUNK = 256 << 10;
 
     @TempDir
     static Path folder;
@@ -44,7 +52,12 @@ class MixedNodesTest {
 
     @BeforeAll
     static void start() throws IOException {
-        kubo = new KuboNode(Binaries.kubo(), folder.resolve("kubo")).awaitReady();
+        // A smaller cache than Kubo's default only makes its eviction by the scrub faster.
+        kubo = new KuboNode(
+                        Binaries.kubo(),
+                        folder.resolve("kubo"),
+                        config -> config.withObject("/Datastore").put("BlockKeyCacheSize", 256))
+                .awaitReady();
         TestPeer besideKubo = new TestPeer("kubo-peer", folder.resolve("kubo-peer")).init(TestCluster.SECRET, json -> {
             json.withObject("/ipfs_connector").remove("embedded");
             ObjectNode section = json.withObject("/ipfs_connector/ipfshttp");
@@ -58,6 +71,11 @@ class MixedNodesTest {
             peer.knows(peers);
             peer.startWithoutWaiting();
         }
+        awaitWhole();
+    }
+
+    private static void awaitWhole() {
+        peers.forEach(TestPeer::awaitReady);
         for (TestPeer peer : peers) {
             Await.until(
                     peer.name() + " sees all peers",
@@ -133,6 +151,67 @@ class MixedNodesTest {
                 "Kubo unpinned it",
                 LIMIT,
                 () -> kubo.ipfs("pin", "ls", "--type=recursive", "-q").contains(cid) ? "still pinned" : "",
+                MixedNodesTest::logs);
+    }
+
+    /** It is the last test, because it stops a peer and damages Kubo's repository. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void kubosCorruptAndMissingBlocksAreRepairedAndOnlyWithAGoodCopy() throws IOException {
+        TestPeer beside = peers.get(0);
+        TestPeer embedded = peers.get(1);
+        byte[] content = new byte[3 * CHUNK];
+        new Random(1).nextBytes(content);
+        String file = Files.write(folder.resolve("content"), content).toString();
+        for (String metric : List.of("freespace", "tag:group")) {
+            await(beside, "/monitor/metrics/" + metric, beside.id());
+            await(beside, "/monitor/metrics/" + metric, embedded.id());
+        }
+        String holders = beside.id() + "," + embedded.id();
+        String cid = beside.ctl(
+                        "add", "-Q", "--raw-leaves", "--wait", "--rmin", "2", "--rmax", "2", "--allocs", holders, file)
+                .expectSuccess()
+                .strip();
+        Path corrupt = fileOf(Arrays.copyOfRange(content, 0, CHUNK));
+        Path missing = fileOf(Arrays.copyOfRange(content, CHUNK, 2 * CHUNK));
+
+        embedded.stop();
+        DiskFaults.flipBit(corrupt, 100);
+        Files.delete(missing);
+        beside.ctl("scrub", "start", "kubo-peer").expectSuccess();
+        await(beside, "/scrub?peer=kubo-peer", "\"unrepairable\":2");
+        await(beside, "/scrub?peer=kubo-peer", "\"state\":\"idle\"");
+        assertThat(beside.ctl("scrub", "status", "kubo-peer").expectSuccess())
+                .contains("2 found, 0 repaired, 2 unrepairable");
+        assertThat(corrupt).hasSize(CHUNK);
+
+        embedded.start();
+        awaitWhole();
+        beside.ctl("scrub", "start", "kubo-peer").expectSuccess();
+        await(beside, "/scrub?peer=kubo-peer", "\"found\":2,\"repaired\":2,\"unrepairable\":0");
+        await(embedded, "/scrub/copies/" + cid, "kubo-peer: last verified");
+        assertThat(corrupt).hasBinaryContent(Arrays.copyOfRange(content, 0, CHUNK));
+        assertThat(kubo.ipfs("repo", "verify")).contains("all blocks validated");
+        assertThat(missing).exists();
+    }
+
+    private static Path fileOf(byte[] block) throws IOException {
+        for (Path file : DiskFaults.files(folder.resolve("kubo/repo/blocks"), ".*\\.data")) {
+            if (Arrays.equals(Files.readAllBytes(file), block)) {
+                return file;
+            }
+        }
+        throw new AssertionError("Kubo has no file with that block");
+    }
+
+    private static void await(TestPeer peer, String path, String text) {
+        Await.until(
+                path + " has " + text,
+                LIMIT,
+                () -> {
+                    String body = peer.get(path).body();
+                    return body.contains(text) ? "" : "it is: " + body;
+                },
                 MixedNodesTest::logs);
     }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 
 /** IPFS nodes in homes behind routers, with Kubo nodes as their public network. Needs root and nft. */
@@ -62,12 +63,18 @@ class RoutersTest {
                 "WORK", folder.toString(),
                 "KUBO", Binaries.kubo().toString(),
                 "PROGRAMS", Program.distribution().resolve("bin").toString());
-        return Program.script(
+        String printed = Program.script(
                         LIMIT,
                         environment,
                         folder,
                         "exec unshare --net --mount --pid --fork --kill-child --mount-proc bash \"$WORK/script.sh\"")
                 .expectSuccess();
+        Path started = folder.resolve("started-peers");
+        if (Files.exists(started)) {
+            Files.readAllLines(started).forEach(peer -> PeerStarts.record());
+            Files.delete(started);
+        }
+        return printed;
     }
 
     /** The nodes meet at a relay, and make a direct connection of that. */

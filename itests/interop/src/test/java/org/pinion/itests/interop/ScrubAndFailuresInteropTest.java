@@ -15,69 +15,21 @@ package org.pinion.itests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 
-/** The scrub beside Kubo, and failed pins in a cluster with a peer of IPFS Cluster. */
+/** The scrub and failed pins in a cluster with a peer of IPFS Cluster. */
 class ScrubAndFailuresInteropTest {
     private static final String MISSING = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
-    private static final int CHUNK = 256 << 10;
 
     @TempDir
     Path folder;
-
-    @Test
-    void kubosCorruptAndMissingBlocksAreRepairedAndOnlyWithAGoodCopy() throws Exception {
-        try (MixedCluster cluster = new MixedCluster(folder, TestCluster.SECRET)) {
-            // A smaller cache than Kubo's default only makes its eviction faster.
-            KuboNode kubo = cluster.kubo(
-                    "kubo", config -> config.withObject("/Datastore").put("BlockKeyCacheSize", 256));
-            Member beside = cluster.ours("beside", json -> {
-                json.withObject("/ipfs_connector").remove("embedded");
-                json.withObject("/ipfs_connector/ipfshttp").put("node_multiaddress", kubo.apiAddress());
-            });
-            Member embedded = cluster.ours("embedded", json -> {});
-            cluster.introduceAll();
-            cluster.start();
-            byte[] content = new byte[3 * CHUNK];
-            new Random(1).nextBytes(content);
-            Path file = Files.write(folder.resolve("content"), content);
-            String cid = beside.ourCtl("add", "-Q", "--raw-leaves", "--wait", file.toString())
-                    .expectSuccess()
-                    .strip();
-            Path corrupt = fileOf(Arrays.copyOfRange(content, 0, CHUNK));
-            Path missing = fileOf(Arrays.copyOfRange(content, CHUNK, 2 * CHUNK));
-
-            embedded.stop();
-            DiskFaults.flipBit(corrupt, 100);
-            Files.delete(missing);
-            beside.ourCtl("scrub", "start", "beside").expectSuccess();
-            await(cluster, beside, "/scrub?peer=beside", "\"state\":\"idle\"");
-            assertThat(beside.ourCtl("scrub", "status", "beside").expectSuccess())
-                    .contains("2 found, 0 repaired, 2 unrepairable");
-            assertThat(corrupt).hasSize(CHUNK);
-
-            embedded.start();
-            cluster.awaitWhole();
-            beside.ourCtl("scrub", "start", "beside").expectSuccess();
-            await(cluster, beside, "/scrub?peer=beside", "\"found\":2,\"repaired\":2,\"unrepairable\":0");
-            await(cluster, embedded, "/scrub/copies/" + cid, "beside: last verified");
-            assertThat(corrupt).hasBinaryContent(Arrays.copyOfRange(content, 0, CHUNK));
-            assertThat(kubo.ipfs("repo", "verify")).contains("all blocks validated");
-            assertThat(missing).exists();
-        }
-    }
 
     @Test
     void failuresAndCopiesOfAReferencePeerCount() throws Exception {
@@ -107,15 +59,6 @@ class ScrubAndFailuresInteropTest {
             assertThat(ours.ourCtl("failed", "drop", "--force", onlyTheirs).expectSuccess())
                     .contains("was dropped");
         }
-    }
-
-    private Path fileOf(byte[] block) throws IOException {
-        for (Path file : DiskFaults.files(folder.resolve("kubo/repo/blocks"), ".*\\.data")) {
-            if (Arrays.equals(Files.readAllBytes(file), block)) {
-                return file;
-            }
-        }
-        throw new AssertionError("Kubo has no file with that block");
     }
 
     private static void await(MixedCluster cluster, Member peer, String path, String text) {

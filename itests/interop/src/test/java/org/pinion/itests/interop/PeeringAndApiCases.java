@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +28,7 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The embedded node beside a Kubo daemon, and as the node of other peers. */
-class EmbeddedAndKuboTest {
+abstract class PeeringAndApiCases {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @TempDir
@@ -42,20 +41,14 @@ class EmbeddedAndKuboTest {
 
     @Test
     void aPeerOfThePeeringListIsDialledAgainWhenItComesBack() throws IOException {
-        int port = TestPeer.freePort();
-        try (KuboNode kubo = new KuboNode(Binaries.kubo(), folder.resolve("kubo")).awaitReady();
-                TestPeer peer = new TestPeer("ours", folder.resolve("ours"))) {
+        try (KuboNode kubo = new KuboNode(Binaries.kubo(), folder.resolve("kubo")).awaitReady()) {
+            TestPeer peer = SharedNode.embedded();
+            int port = peer.port("kuborpc");
             String address = kubo.ipfs("swarm", "addrs", "local", "--id")
                     .lines()
                     .findFirst()
                     .orElseThrow();
-            peer.init("", json -> {
-                rpc(json, port);
-                ((ObjectNode) json.at("/ipfs_connector/embedded"))
-                        .putArray("peering")
-                        .add(address);
-            });
-            peer.start();
+            SharedNode.set(peer, "ipfs_connector.embedded.peering", "'[\"" + address + "\"]'");
             awaitConnected(port, kubo, peer);
             assertThat(peer.ctl("pin", "add", "--wait", kubo.add("pinned from Kubo"))
                             .expectSuccess())
@@ -67,21 +60,15 @@ class EmbeddedAndKuboTest {
 
     @Test
     void ourPeersUseTheNodeThroughItsApi() throws IOException {
-        int port = TestPeer.freePort();
-        try (TestPeer node = new TestPeer("node", folder.resolve("node"));
-                TestPeer ours = new TestPeer("ours", folder.resolve("ours"))) {
-            node.init("", json -> rpc(json, port)).start();
-            ours.init("", json -> {
-                ((ObjectNode) json.get("cluster")).put("secret", "");
-                json.withObject("/ipfs_connector").remove("embedded");
-                json.withObject("/ipfs_connector/ipfshttp").put("node_multiaddress", "/ip4/127.0.0.1/tcp/" + port);
-            });
-            ours.start();
-            Path file = folder.resolve("file");
-            Files.write(file, "through the API".repeat(50_000).getBytes(StandardCharsets.UTF_8));
-            String cid = ours.ctl("add", "-Q", file.toString()).expectSuccess().strip();
-            assertThat(ours.ctl("status", cid).expectSuccess()).contains("PINNED");
-        }
+        TestPeer ours =
+                SharedNode.beside("/ip4/127.0.0.1/tcp/" + SharedNode.embedded().port("kuborpc"));
+        Path file = Files.writeString(folder.resolve("file"), "through the API".repeat(50_000));
+        String cid =
+                ours.ctl("add", "-Q", "--wait", file.toString()).expectSuccess().strip();
+        assertThat(ours.ctl("status", cid).expectSuccess()).contains("PINNED");
+
+        // The peer's next node could not fetch it.
+        ours.ctl("pin", "rm", "--wait", cid).expectSuccess();
     }
 
     @Test

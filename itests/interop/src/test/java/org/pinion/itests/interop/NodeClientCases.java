@@ -15,7 +15,6 @@ package org.pinion.itests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -25,20 +24,17 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.NodePackages;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Programs of others for Node, where it is there: the pinning service's compliance suite, and Kubo's JavaScript client. */
-class NodeClientsTest {
+abstract class NodeClientCases {
     @TempDir
     static Path folder;
 
-    private static TestPeer peer;
     private static int service;
     private static int rpc;
     private static int proxy;
@@ -46,32 +42,10 @@ class NodeClientsTest {
     @BeforeAll
     static void start() {
         NodePackages.nodeOrSkip("programs for Node against a running peer");
-        service = TestPeer.freePort();
-        rpc = TestPeer.freePort();
-        proxy = TestPeer.freePort();
-        peer = new TestPeer("ours", folder.resolve("ours"))
-                .init(TestCluster.SECRET, json -> {
-                    ObjectNode api = (ObjectNode) json.get("api");
-                    ObjectNode pins = api.putObject("pinsvcapi");
-                    pins.put("http_listen_multiaddress", local(service));
-                    pins.putObject("basic_auth_credentials").put("user", "password");
-                    api.putObject("kuborpc").put("listen_multiaddress", local(rpc));
-                    api.putObject("ipfsproxy")
-                            .put("listen_multiaddress", local(proxy))
-                            .put("node_multiaddress", local(rpc));
-                })
-                .start();
-    }
-
-    @AfterAll
-    static void stop() {
-        if (peer != null) {
-            peer.close();
-        }
-    }
-
-    private static String local(int port) {
-        return "/ip4/127.0.0.1/tcp/" + port;
+        TestPeer peer = SharedNode.embedded();
+        service = peer.port("pinsvcapi");
+        rpc = peer.port("kuborpc");
+        proxy = peer.port("ipfsproxy");
     }
 
     @Test
@@ -80,7 +54,8 @@ class NodeClientsTest {
     }
 
     private static String token() throws IOException, InterruptedException {
-        String pair = Base64.getEncoder().encodeToString("user:password".getBytes(StandardCharsets.UTF_8));
+        String credentials = SharedNode.USER + ":" + SharedNode.PASSWORD;
+        String pair = Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + service + "/token"))
                 .header("Authorization", "Basic " + pair)
                 .POST(HttpRequest.BodyPublishers.noBody())
@@ -97,7 +72,7 @@ class NodeClientsTest {
         NodePackages.installOrSkip(
                 "Kubo's JavaScript client against a running peer", work, "kubo-rpc-client@7.1.0", "multiformats@13");
         for (int port : new int[] {rpc, proxy}) {
-            InputStream script = NodeClientsTest.class.getResourceAsStream("/node/kubo-rpc-client.mjs");
+            InputStream script = NodeClientCases.class.getResourceAsStream("/node/kubo-rpc-client.mjs");
             assertThat(NodePackages.script(work, script, "client.mjs", "http://127.0.0.1:" + port))
                     .isEqualTo("ok\n");
         }

@@ -15,7 +15,6 @@ package org.pinion.itests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -28,7 +27,7 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The embedded node and a Kubo daemon that has nothing but QUIC. Every block is checked against its CID by who gets it. */
-class EmbeddedOverQuicTest {
+abstract class QuicCases {
     private static final int MEBIBYTES = 100;
 
     @TempDir
@@ -44,17 +43,6 @@ class EmbeddedOverQuicTest {
                     config.withObject("/Swarm/Transports/Network").put("TCP", false);
                 })
                 .awaitReady();
-    }
-
-    private TestPeer ours(int quicPort, int rpcPort) throws IOException {
-        TestPeer peer = new TestPeer("ours", folder.resolve("ours"));
-        peer.init("", json -> {
-            ((ObjectNode) json.get("api"))
-                    .putObject("kuborpc")
-                    .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort);
-            json.withArray("/ipfs_connector/embedded/listen_multiaddresses").add(quic(quicPort));
-        });
-        return peer.start();
     }
 
     private Path file(int seed) throws IOException {
@@ -79,9 +67,9 @@ class EmbeddedOverQuicTest {
     @Test
     void aLargeFileComesFromKuboThatWeDialed() throws Exception {
         int port = TestPeer.freePort();
-        int rpc = TestPeer.freePort();
-        try (KuboNode kubo = kubo(port);
-                TestPeer ours = ours(TestPeer.freePort(), rpc)) {
+        try (KuboNode kubo = kubo(port)) {
+            TestPeer ours = SharedNode.embedded();
+            int rpc = ours.port("kuborpc");
             String cid = kubo.ipfs("add", "-Q", file(1).toString()).strip();
 
             post(rpc, "swarm/connect?arg=" + quic(port) + "/p2p/" + kubo.peerId());
@@ -94,18 +82,18 @@ class EmbeddedOverQuicTest {
 
     @Test
     void kuboFetchesALargeFileFromUsAfterItDialedUs() throws Exception {
-        int port = TestPeer.freePort();
-        int rpc = TestPeer.freePort();
-        try (KuboNode kubo = kubo(TestPeer.freePort());
-                TestPeer ours = ours(port, rpc)) {
+        String address = SharedNode.ADDRESSES.get("quic");
+        try (KuboNode kubo = kubo(TestPeer.freePort())) {
+            TestPeer ours = SharedNode.embedded();
+            int rpc = ours.port("kuborpc");
             String cid =
                     ours.ctl("add", "-Q", file(2).toString()).expectSuccess().strip();
             String id = post(rpc, "id").replaceAll("(?s).*\"ID\":\"([^\"]+)\".*", "$1");
 
-            kubo.ipfs("swarm", "connect", quic(port) + "/p2p/" + id);
+            kubo.ipfs("swarm", "connect", address + "/p2p/" + id);
             kubo.ipfs("pin", "add", cid);
 
-            assertThat(kubo.ipfs("swarm", "peers")).contains(quic(port));
+            assertThat(kubo.ipfs("swarm", "peers")).contains(address);
             assertThat(kubo.ipfs("pin", "verify", "--verbose")).contains(cid + " ok");
         }
     }

@@ -15,7 +15,6 @@ package org.pinion.itests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -43,7 +42,7 @@ import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The same requests to Kubo's gateway and to ours get the same status, headers and content. */
-class GatewayComparisonTest {
+abstract class GatewayComparison {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final List<String> HEADERS = List.of(
@@ -63,10 +62,9 @@ class GatewayComparisonTest {
     static Path folder;
 
     private static final int KUBO_PORT = TestPeer.freePort();
-    private static final int OUR_PORT = TestPeer.freePort();
+    private static int ourPort;
 
     private static KuboNode kubo;
-    private static TestPeer peer;
     private static String rpc = "";
     private static final Map<String, String> CIDS = new TreeMap<>();
 
@@ -77,14 +75,9 @@ class GatewayComparisonTest {
                         folder.resolve("kubo"),
                         config -> config.withObject("/Addresses").put("Gateway", "/ip4/127.0.0.1/tcp/" + KUBO_PORT))
                 .awaitReady();
-        rpc = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
-        peer = new TestPeer("ours", folder.resolve("ours")).init("", json -> {
-            ((ObjectNode) json.get("cluster")).put("secret", "");
-            ObjectNode api = (ObjectNode) json.get("api");
-            api.putObject("kuborpc").put("listen_multiaddress", rpc);
-            api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + OUR_PORT);
-        });
-        peer.start();
+        TestPeer peer = SharedNode.embedded();
+        rpc = "/ip4/127.0.0.1/tcp/" + peer.port("kuborpc");
+        ourPort = peer.port("gateway");
         Path site = Files.createDirectories(folder.resolve("site/sub")).getParent();
         Files.writeString(site.resolve("a.txt"), "hello\n");
         Files.writeString(site.resolve("empty"), "");
@@ -151,9 +144,6 @@ class GatewayComparisonTest {
 
     @AfterAll
     static void stop() {
-        if (peer != null) {
-            peer.close();
-        }
         if (kubo != null) {
             kubo.close();
         }
@@ -226,7 +216,7 @@ class GatewayComparisonTest {
                 "?uri=https%3A%2F%2Fexample.org"
             })
     void answersAreKubos(String request) throws IOException, InterruptedException {
-        assertThat(answer(OUR_PORT, request)).isEqualTo(answer(KUBO_PORT, request));
+        assertThat(answer(ourPort, request)).isEqualTo(answer(KUBO_PORT, request));
     }
 
     /** Here the headers differ: Kubo marks refusals as immutable, and guesses a type from the middle of a file. */
@@ -249,7 +239,7 @@ class GatewayComparisonTest {
                 "/routing/v1/peers/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA",
             })
     void statusAndContentAreKubos(String request) throws IOException, InterruptedException {
-        Map<String, String> ours = answer(OUR_PORT, request);
+        Map<String, String> ours = answer(ourPort, request);
         Map<String, String> theirs = answer(KUBO_PORT, request);
         for (String part : List.of("status", "location", "content")) {
             assertThat(ours.getOrDefault(part, "").strip())
@@ -262,14 +252,14 @@ class GatewayComparisonTest {
     @ValueSource(strings = {"SITE//a.txt?x=1", "SITE/sub/../a.txt", "SITE/./sub/", "SITE/sub/.", "/ipfs"})
     void uncleanPathsLeadWhereKubosDo(String request) throws IOException, InterruptedException {
         // The status depends on the Go release that built Kubo: 301 before 1.26, 307 since.
-        assertThat(answer(OUR_PORT, request).get("location"))
+        assertThat(answer(ourPort, request).get("location"))
                 .isNotEmpty()
                 .isEqualTo(answer(KUBO_PORT, request).get("location"));
     }
 
     @Test
     void anArchiveWithDotSegmentsHasKubosEntries() throws IOException, InterruptedException {
-        assertThat(entries(OUR_PORT)).contains(CIDS.get("DOTS") + "/moved").isEqualTo(entries(KUBO_PORT));
+        assertThat(entries(ourPort)).contains(CIDS.get("DOTS") + "/moved").isEqualTo(entries(KUBO_PORT));
     }
 
     private static String entries(int port) throws IOException, InterruptedException {

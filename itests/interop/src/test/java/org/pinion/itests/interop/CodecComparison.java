@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -34,7 +33,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,7 +47,7 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Every codec that Kubo pins, in the embedded node and beside Kubo. Bodies are ISO 8859-1: a character is a byte. */
-class CodecComparisonTest {
+abstract class CodecComparison {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -66,28 +64,18 @@ class CodecComparisonTest {
     @BeforeAll
     static void start() throws IOException {
         kubo = new KuboNode(Binaries.kubo(), folder.resolve("kubo"));
-        rpcPort = TestPeer.freePort();
-        embedded = new TestPeer("embedded", folder.resolve("embedded")).init("", json -> {
-            ((ObjectNode) json.get("cluster")).put("secret", "");
-            ((ObjectNode) json.get("api"))
-                    .putObject("kuborpc")
-                    .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort);
-        });
-        beside = new TestPeer("beside", folder.resolve("beside")).init("", json -> {
-            ((ObjectNode) json.get("cluster")).put("secret", "");
-            ((ObjectNode) json.get("ipfs_connector"))
-                    .removeAll()
-                    .putObject("ipfshttp")
-                    .put("node_multiaddress", kubo.apiAddress());
-        });
-        kubo.awaitReady();
-        embedded.start();
-        beside.start();
+        embedded = SharedNode.embedded();
+        rpcPort = embedded.port("kuborpc");
+        beside = SharedNode.beside(kubo.awaitReady().apiAddress());
+        Await.until(
+                "the peer uses this Kubo",
+                Duration.ofSeconds(30),
+                () -> beside.get("/id").body().contains(kubo.peerId()) ? "" : "not yet",
+                beside::log);
     }
 
     @AfterAll
     static void stop() {
-        Stream.of(embedded, beside).filter(Objects::nonNull).forEach(TestPeer::close);
         if (kubo != null) {
             kubo.close();
         }
@@ -171,8 +159,7 @@ class CodecComparisonTest {
                 .withoutPadding()
                 .encodeToString(Cid.parse(raw).bytes());
         roots.put("dag-jose", put(port, "dag-jose", "{\"payload\":\"" + payload + "\",\"signature\":\"AQID\"}"));
-        List<String> links =
-                roots.values().stream().map(CodecComparisonTest::link).toList();
+        List<String> links = roots.values().stream().map(CodecComparison::link).toList();
         roots.put("dag-json", put(port, "dag-json", "{\"value\":" + value + ",\"all\":" + links + "}"));
         roots.put("dag-cbor", put(port, "dag-cbor", "{\"next\":" + link(roots.get("dag-json")) + "}"));
         return roots;

@@ -16,7 +16,6 @@ package org.pinion.itests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,10 +40,9 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestPeer;
 
 /** One embedded node exchanges a large file and a sharded directory, both ways, with a new Helia node in each case. */
-class HeliaTest {
+abstract class HeliaCases {
     private static final int FILE_BYTES = 12_000_000;
     private static final String SHARDED = "hamt-sharded-directory";
-    private static final String UNSUPPORTED = "/ip4/127.0.0.1/udp/0/webrtc-direct";
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -58,7 +56,6 @@ class HeliaTest {
     private static TestPeer peer;
     private static int rpcPort;
     private static String nodeId;
-    private static Map<String, String> addresses;
     private static Path ourFile;
     private static String ourFileCid;
     private static Map<String, String> ourFiles;
@@ -67,20 +64,8 @@ class HeliaTest {
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         helia = new HeliaProcess(folder.resolve("helia"));
-        rpcPort = TestPeer.freePort();
-        addresses = Map.of(
-                "tcp", "/ip4/127.0.0.1/tcp/" + TestPeer.freePort(),
-                "ws", "/ip4/127.0.0.1/tcp/" + TestPeer.freePort() + "/ws",
-                "quic", "/ip4/127.0.0.1/udp/" + TestPeer.freePort() + "/quic-v1");
-        peer = new TestPeer("ours", folder.resolve("ours"));
-        peer.init("", json -> {
-            ((ObjectNode) json.get("api"))
-                    .putObject("kuborpc")
-                    .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort);
-            ObjectNode node = json.withObject("/ipfs_connector/embedded").put("routing", "none");
-            addresses.values().forEach(node.putArray("listen_multiaddresses").add(UNSUPPORTED)::add);
-        });
-        peer.start();
+        peer = SharedNode.embedded();
+        rpcPort = peer.port("kuborpc");
         nodeId = Member.JSON.readTree(rpc("id")).path("ID").asText();
         ourFile = randomFile("our-file");
         ourFileCid = add(ourFile);
@@ -92,9 +77,6 @@ class HeliaTest {
 
     @AfterAll
     static void stop() throws IOException {
-        if (peer != null) {
-            peer.close();
-        }
         if (helia != null) {
             helia.close();
         }
@@ -123,7 +105,7 @@ class HeliaTest {
             throws IOException, InterruptedException {
         String heliaAddress = helia.call("start", Map.of("profile", profile)).asText();
         if (direction.equals("outbound")) {
-            helia.call("dial", Map.of("address", addresses.get(transport) + "/p2p/" + nodeId));
+            helia.call("dial", Map.of("address", SharedNode.ADDRESSES.get(transport) + "/p2p/" + nodeId));
         } else {
             rpc("swarm/connect?arg=" + heliaAddress);
         }
@@ -178,9 +160,9 @@ class HeliaTest {
 
     @Test
     void anUnsupportedListenAddressIsReportedAtTheStartAndByConfigCheck() {
-        assertThat(peer.log()).containsPattern("WARN.*not listening on " + UNSUPPORTED + ": not supported");
+        assertThat(peer.log()).containsPattern("WARN.*not listening on " + SharedNode.UNSUPPORTED + ": not supported");
         assertThat(peer.service("config", "check").expectSuccess())
-                .contains("warning: ipfs_connector.embedded.listen_multiaddresses: " + UNSUPPORTED);
+                .contains("warning: ipfs_connector.embedded.listen_multiaddresses: " + SharedNode.UNSUPPORTED);
     }
 
     private static void heliaFetchesOurContent() throws IOException, InterruptedException {

@@ -15,7 +15,6 @@ package org.pinion.itests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +37,7 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The same requests to a Kubo daemon and to the embedded node get the same answers; Kubo's program works with both. */
-class KuboRpcComparisonTest {
-    private static final String SECRET = "";
+abstract class KuboRpcComparison {
     private static final String HELLO = "QmZULkCELmmk5XNfCgTnCyFgAVxBRBXyDHGGMVoLFLiXEN";
 
     @TempDir
@@ -55,12 +53,8 @@ class KuboRpcComparisonTest {
     @BeforeAll
     static void start() throws IOException {
         kubo = new KuboNode(Binaries.kubo(), folder.resolve("kubo")).awaitReady();
-        rpc = TestPeer.freePort();
-        peer = new TestPeer("ours", folder.resolve("ours")).init(SECRET, json -> {
-            ((ObjectNode) json.get("cluster")).put("secret", "");
-            ((ObjectNode) json.get("api")).putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
-        });
-        peer.start();
+        peer = SharedNode.embedded();
+        rpc = peer.port("kuborpc");
         Path root = Files.createDirectories(folder.resolve("d/sub")).getParent();
         Files.writeString(root.resolve("a.txt"), "hello\n");
         Files.write(root.resolve("big.bin"), new byte[600_000]);
@@ -88,9 +82,6 @@ class KuboRpcComparisonTest {
 
     @AfterAll
     static void stop() {
-        if (peer != null) {
-            peer.close();
-        }
         if (kubo != null) {
             kubo.close();
         }
