@@ -99,10 +99,13 @@ final class RevocationDelayTest {
         public CompletableFuture<Map<String, Object>> call(
                 PeerId peer, String name, Map<String, ?> request, Duration timeout) {
             UsersPeer receiver = Objects.requireNonNull(connected.get(peer));
-            wire.schedule(LATENCY, () -> new Parts(receiver.services.context())
-                    .all(QueryHandler.class, () -> {}).stream()
-                            .filter(handler -> handler.name().equals(name))
-                            .forEach(handler -> handler.answer(peer, new HashMap<>(request)).close()));
+            wire.schedule(
+                    LATENCY,
+                    () -> new Parts(receiver.services.context())
+                            .all(QueryHandler.class, () -> {}).stream()
+                                    .filter(handler -> handler.name().equals(name))
+                                    .forEach(handler -> handler.answer(peer, new HashMap<>(request))
+                                            .close()));
             return new CompletableFuture<>();
         }
 

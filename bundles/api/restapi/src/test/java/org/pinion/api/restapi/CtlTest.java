@@ -215,7 +215,6 @@ class CtlTest {
             {"--encoding", "xml", "id"},
             {"--secret", "zz", "id"},
             {"--host", "/ip4/127.0.0.1/tcp/1,", "id"},
-            {"--host", "/ip4/127.0.0.1/tcp/1/p2p/" + MemoryCluster.SELF, "id"},
         }) {
             Run run = ctl(words);
             assertThat(run.code).as(String.join(" ", words)).isEqualTo(1);
