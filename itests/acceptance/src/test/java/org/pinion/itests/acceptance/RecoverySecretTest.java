@@ -78,8 +78,12 @@ class RecoverySecretTest {
         assertThat(peer.ctl("pin", "owners", CID).expectSuccess())
                 .contains("bob")
                 .doesNotContain("operator");
-        assertThat(peer.ctl("config", "get", "maintenance.trash.retention").expectSuccess())
-                .contains("77h");
+        await(
+                peer,
+                "the policy is applied",
+                () -> peer.ctl("config", "get", "maintenance.trash.retention")
+                        .expectSuccess()
+                        .contains("77h"));
         peer.ctl("webhooks", "test", "ci").expectSuccess();
         assertThat(publish(peer)).isEqualTo(address);
         assertThat(peer.ctl("secret", "recovery").expectSuccess()).isEqualTo(secret);

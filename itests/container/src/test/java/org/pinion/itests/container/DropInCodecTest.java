@@ -71,7 +71,8 @@ class DropInCodecTest {
         Path dropped = Files.move(hidden, deploy.resolve("pointer.jar"), StandardCopyOption.ATOMIC_MOVE);
         Request encode = () -> rpc("dag/get?output-codec=pointer&arg=" + inlineLink());
         await(peer, encode, "\u0001U");
-        peer.ctl("add", "--local", "--format", "car", "--no-pin", car().toString()).expectSuccess();
+        peer.ctl("add", "--local", "--format", "car", "--no-pin", car().toString())
+                .expectSuccess();
         assertThat(peer.post(pin + "/recover").status()).isEqualTo(200);
         await(peer, () -> peer.get(pin), "\"pinned\"");
         assertThat(rpc("refs?arg=" + root.cid()).body()).contains(leaf.cid().toString());

@@ -103,12 +103,9 @@ class DropInEndpointTest {
             DocumentCalls calls = client.documents();
             peer.ctl("jobs", "pause", "notices.expiry").expectSuccess();
             peer.ctl("notices", "post", "--seconds", "0", "old").expectSuccess();
-            assertThat(calls.call("POST", "/notices/new", Notice.class).text())
-                    .isEqualTo("new");
-            assertThat(peer.ctl("jobs").expectSuccess())
-                    .containsPattern("notices.expiry +" + peer.name() + " +paused");
-            assertThat(calls.stream("GET", "/notices", Notice.class).take(9))
-                    .hasSize(2);
+            assertThat(calls.call("POST", "/notices/new", Notice.class).text()).isEqualTo("new");
+            assertThat(peer.ctl("jobs").expectSuccess()).containsPattern("notices.expiry +" + peer.name() + " +paused");
+            assertThat(calls.stream("GET", "/notices", Notice.class).take(9)).hasSize(2);
 
             peer.ctl("jobs", "resume", "notices.expiry").expectSuccess();
             awaitProgress(peer, calls, List.of("1 posted"));

@@ -55,19 +55,13 @@ class FeaturesTest {
                 .filteredOn(line -> line.matches(".*org\\.pinion\\..*\\.(raft|mvstore|ipfshttp)\\b.*"))
                 .hasSize(3)
                 .noneMatch(line -> line.contains("Active"));
-        assertThat(ComponentRows.of(peer)
-                        .row("consensus", "raft")
-                        .path("state")
-                        .asText())
+        assertThat(ComponentRows.of(peer).row("consensus", "raft").path("state").asText())
                 .isEqualTo("off");
 
         shell(peer, "feature:uninstall " + FEATURE);
         awaitProxy(peer, proxy, false);
         awaitInstalled(peer, features -> !features.contains(FEATURE));
-        assertThat(ComponentRows.of(peer)
-                        .row("api", "ipfsproxy")
-                        .path("reason")
-                        .asText())
+        assertThat(ComponentRows.of(peer).row("api", "ipfsproxy").path("reason").asText())
                 .isEqualTo("no bundle provides it; it belongs to the feature " + FEATURE);
         awaitOthersUnchanged(peer, before, bundles);
         peer.ctl("pin", "add", "bafkqaaa").expectSuccess();

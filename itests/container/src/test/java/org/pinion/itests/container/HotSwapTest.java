@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
@@ -67,16 +69,29 @@ class HotSwapTest {
     @Order(1)
     void pinsKeepArrivingWhileKuboTakesThePlaceOfTheEmbeddedNodeAndBack() {
         String nodeId = node.ctlJson("id").path("ipfs").path("id").asText();
+        String embeddedId = peer.peer().ctlJson("id").path("ipfs").path("id").asText();
         new Swapping(peer, "ipfsconnector", "embedded", "IpfsConnector is not available").during(() -> {
             peer.shell("cluster:swap ipfsconnector ipfshttp");
             peer.awaitState("ipfsconnector", "ipfshttp", "active");
-            assertThat(peer.peer().ctl("id").expectSuccess()).contains("IPFS: " + nodeId);
+            awaitIpfsId(nodeId);
             // The last swap needs the port that the one before it has just released.
             peer.shell("cluster:swap ipfsconnector embedded; cluster:swap ipfsconnector ipfshttp;"
                     + " cluster:swap ipfsconnector embedded");
             peer.awaitState("ipfsconnector", "embedded", "active");
-            assertThat(peer.peer().ctl("id").expectSuccess()).doesNotContain(nodeId);
+            awaitIpfsId(embeddedId);
         });
+    }
+
+    /** A peer answers from its cache while it asks the new node. */
+    private static void awaitIpfsId(String id) {
+        Await.until(
+                "the peer reports the IPFS node " + id,
+                Duration.ofSeconds(30),
+                () -> {
+                    String reported = peer.peer().ctl("id").expectSuccess();
+                    return reported.contains("IPFS: " + id) ? "" : reported;
+                },
+                peer.peer()::log);
     }
 
     @Test

@@ -25,7 +25,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -262,21 +264,30 @@ class LiveConfigTest {
     void logLevelsChangeAtOnceAndNoLineIsLost() throws Exception {
         done("log:set DEBUG org.pinion.cluster");
         assertThat(done("log:get org.pinion.cluster")).contains("DEBUG");
-        String told = pinned("told of");
-        untilLogged("pinning " + told);
+        untilLogged("pinning " + pinUntilDebugLinesAre(true));
 
         done("log:set DEFAULT org.pinion.cluster");
         assertThat(done("log:get org.pinion.cluster")).contains("INFO");
-        String untold = pinned("not told of");
-        assertThat(ask("/allocations/" + untold)).contains(untold);
-        untilLogged("GET /allocations/" + untold);
-        assertThat(peer.log()).doesNotContain("pinning " + untold);
+        pinUntilDebugLinesAre(false);
 
         // What a command of the shell causes to be logged is in the log, not in the shell.
         long before = reloads();
         Program.Result reload = shell("cluster:config-reload");
         assertThat(reload.err() + reload.out()).doesNotContain(RELOADED);
         until("the log tells of the reload", () -> reloads() > before ? "" : peer.log());
+    }
+
+    /** Karaf applies a level on another thread, just after {@code log:set} has returned. Returns the CID of the last pin. */
+    private static String pinUntilDebugLinesAre(boolean logged) {
+        List<String> cids = new ArrayList<>();
+        until("debug lines are " + (logged ? "on" : "off"), () -> {
+            String cid = pinned("debug " + logged + " " + cids.size());
+            cids.add(cid);
+            assertThat(ask("/allocations/" + cid)).contains(cid);
+            untilLogged("GET /allocations/" + cid);
+            return peer.log().contains("pinning " + cid) == logged ? "" : "not for " + cid;
+        });
+        return cids.get(cids.size() - 1);
     }
 
     private static long reloads() {
