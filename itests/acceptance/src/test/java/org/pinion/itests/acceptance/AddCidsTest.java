@@ -30,14 +30,18 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** What a running peer makes of content has the CIDs that Kubo gives, and is pinned. */
 @Extended
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AddCidsTest {
     @TempDir
     static Path folder;
@@ -59,6 +63,13 @@ class AddCidsTest {
     @AfterAll
     static void endIt() {
         peer.close();
+    }
+
+    /** Comes first, because the other cases move more and more code to the last level. */
+    @Test
+    @Order(1)
+    void theFullCompilerOptimisesHashingAndProfilesOtherCode() throws IOException {
+        CompilerTest.assertHashingIsOptimisedAndMostOtherCodeHasLevel(peer, "3");
     }
 
     @TestFactory

@@ -15,6 +15,7 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,8 +24,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.Program;
@@ -40,37 +39,40 @@ class CompilerTest {
     Path folder;
 
     /** Each compiled method behind its level: 1 = quick, 3 = quick and counting, 4 = optimised. */
-    private List<String> compiled(TestPeer peer) {
+    private static List<String> compiled(TestPeer peer) {
         Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
         String list = ForeignProcess.run(
-                folder, Map.of(), List.of(jcmd.toString(), Long.toString(peer.pid()), "Compiler.codelist"));
+                peer.folder(), Map.of(), List.of(jcmd.toString(), Long.toString(peer.pid()), "Compiler.codelist"));
         return COMPILED.matcher(list)
                 .results()
                 .map(line -> line.group(1) + " " + line.group(2))
                 .toList();
     }
 
-    @ParameterizedTest
-    @CsvSource({"quick, 1", "full, 3"})
-    void hashingIsOptimisedAndMostOtherCodeIsAsTheVariableSays(String compiler, String level) throws Exception {
-        Path file = Files.write(folder.resolve("file"), new byte[32 << 20]);
-        try (TestPeer peer = new TestPeer(compiler, folder.resolve("peer"))
+    /** {@link AddCidsTest} checks the other value of the variable on its peer. */
+    @Test
+    void theQuickCompilerOptimisesHashingAndLittleElse() throws IOException {
+        try (TestPeer peer = new TestPeer("quick", folder.resolve("peer"))
                 .init(TestCluster.SECRET, json -> {})
-                .with("PINION_COMPILER", compiler)) {
-            peer.start();
-            peer.ctl("add", file.toString()).expectSuccess();
-
-            Await.until(
-                    "SHA-256 is optimised",
-                    Duration.ofSeconds(60),
-                    () -> compiled(peer).stream().anyMatch(method -> method.startsWith("4 sun.security.provider.SHA2."))
-                            ? ""
-                            : "not yet",
-                    peer::log);
-            List<String> all = compiled(peer);
-            assertThat(all).filteredOn(method -> method.startsWith(level)).hasSizeGreaterThan(all.size() / 3);
-            assertThat(peer.log()).doesNotContain("CompileCommand", "VM warning");
+                .with("PINION_COMPILER", "quick")) {
+            assertHashingIsOptimisedAndMostOtherCodeHasLevel(peer.start(), "1");
         }
+    }
+
+    static void assertHashingIsOptimisedAndMostOtherCodeHasLevel(TestPeer peer, String level) throws IOException {
+        Path file = Files.write(peer.folder().resolve("zeros"), new byte[32 << 20]);
+        peer.ctl("add", file.toString()).expectSuccess();
+
+        Await.until(
+                "SHA-256 is optimised",
+                Duration.ofSeconds(60),
+                () -> compiled(peer).stream().anyMatch(method -> method.startsWith("4 sun.security.provider.SHA2."))
+                        ? ""
+                        : "not yet",
+                peer::log);
+        List<String> all = compiled(peer);
+        assertThat(all).filteredOn(method -> method.startsWith(level)).hasSizeGreaterThan(all.size() / 3);
+        assertThat(peer.log()).doesNotContain("CompileCommand", "VM warning");
     }
 
     @Test

@@ -15,16 +15,17 @@ package org.pinion.itests.acceptance;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.ComponentBundle;
-import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The console, in a real browser, shows the events that a third-party bundle publishes. */
 @Extended
+@UsesSharedCluster
 class ConsoleEventsTest {
     private static final String SOURCE = """
             package herald;
@@ -48,20 +49,20 @@ class ConsoleEventsTest {
     Path folder;
 
     @Test
-    void showsTheMessageOrElseTheFields() throws Exception {
+    void showsTheMessageOrElseTheFields(SharedClusters shared) throws Exception {
         assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
-        try (TestPeer peer = new TestPeer("peer", folder.resolve("peer"));
-                Browser browser = new Browser(folder)) {
-            peer.init(TestCluster.SECRET, json -> {});
-            Path deploy = Files.createDirectories(peer.folder().resolve("deploy"));
-            new ComponentBundle("herald", "Herald", SOURCE, "org.pinion.spi.events", COMPONENT)
-                    .write(folder.resolve("herald"), deploy.resolve("herald.jar"));
-            peer.start();
-
+        TestPeer peer = shared.crdt().peer(0);
+        Path jar = folder.resolve("herald.jar");
+        new ComponentBundle("herald", "Herald", SOURCE, "org.pinion.spi.events", COMPONENT)
+                .write(folder.resolve("herald"), jar);
+        peer.service("shell", "-c", "bundle:install --start " + jar.toUri()).expectSuccess();
+        try (Browser browser = new Browser(folder)) {
             browser.open(peer.apiPort(), "activity");
 
             browser.awaitText(".events", "<b>hello</b>");
             browser.awaitText(".events", "A bundle reported herald.counted with type 7");
+        } finally {
+            peer.service("shell", "-c", "bundle:uninstall herald").expectSuccess();
         }
     }
 }

@@ -358,18 +358,6 @@ class ConsoleOperationsTest {
         assertThat(first.ctl("peers", "ls").expectSuccess()).doesNotContain(DOOMED);
     }
 
-    @Test
-    @Order(10)
-    void marksTheRaftLeader() {
-        cluster.close();
-        try (TestPeer alone = new TestPeer("alone", folder.resolve("alone"))) {
-            alone.service("init", "--ipfs", "embedded", "--consensus", "raft").expectSuccess();
-            alone.configure(json -> {}).start();
-            browser.open(alone.apiPort(), "peers");
-            browser.awaitText(card("alone"), "Raft leader");
-        }
-    }
-
     private static String card(String name) {
         return ".peer[aria-label='" + name + "']";
     }

@@ -36,6 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -47,7 +48,7 @@ import org.pinion.itests.testkit.TestPeer;
 class ConsoleTest {
     private static final List<String> VIEWS =
             List.of("overview", "pins", "peers", "maintenance", "activity", "metrics", "system");
-    private static final String PASSWORD = "s3same";
+    static final String PASSWORD = "s3same";
 
     @TempDir
     static Path folder;
@@ -62,13 +63,13 @@ class ConsoleTest {
     @BeforeAll
     static void startClusterAndBrowser() throws Exception {
         assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
-        cluster = TestCluster.of(
-                3,
-                folder,
-                json -> ((ObjectNode) json.get("api"))
-                        .putObject("webui")
-                        .put("change_settings", "anyone")
-                        .put("gateway_url", "https://gateway.example/"));
+        cluster = TestCluster.of(3, folder, json -> {
+            ((ObjectNode) json.get("api"))
+                    .putObject("webui")
+                    .put("change_settings", "anyone")
+                    .put("gateway_url", "https://gateway.example/");
+            json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s");
+        });
         open = cluster.peer(0);
         guarded = cluster.peer(1);
         cluster.start();
@@ -86,6 +87,15 @@ class ConsoleTest {
         }
         if (cluster != null) {
             cluster.close();
+        }
+    }
+
+    /** JUnit runs nested classes last, so the failed pin of these cases does not disturb those that need a healthy cluster. */
+    @Nested
+    class PinsAndFiles extends ConsoleFilesScenarios {
+        @BeforeAll
+        static void useTheCluster() throws Exception {
+            start(cluster);
         }
     }
 

@@ -38,8 +38,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /**
  * The command line reaches peers through the proxies of the environment: a peer whose API speaks TLS and one whose API
@@ -47,6 +49,7 @@ import org.pinion.itests.testkit.TestPeer;
  */
 @Timeout(180)
 @Extended
+@UsesSharedCluster
 class CtlProxyTest {
     private static final String NAME = "peer.example";
     private static final String PASSWORD = "password";
@@ -55,13 +58,15 @@ class CtlProxyTest {
     @TempDir
     static Path folder;
 
+    private static final ChangedSettings SETTINGS = new ChangedSettings();
+
     private static TestPeer secure;
     private static TestPeer plain;
 
     private HttpProxy proxy;
 
     @BeforeAll
-    static void startOnePeerWithTlsAndOneWithout() throws Exception {
+    static void startAPeerWithTls(SharedClusters shared) throws Exception {
         Path certificate = folder.resolve("cert.pem");
         Path key = folder.resolve("key.pem");
         makeCertificate(certificate, key);
@@ -72,13 +77,8 @@ class CtlProxyTest {
                                 .put("ssl_cert_file", certificate.toString())
                                 .put("ssl_key_file", key.toString()))
                 .startWithoutWaiting();
-        plain = new TestPeer("plain", folder.resolve("p"))
-                .init(
-                        TestCluster.SECRET,
-                        json -> json.withObject("/api/restapi")
-                                .putArray("allowed_hosts")
-                                .add(NAME))
-                .start();
+        plain = shared.crdt().peer(0);
+        SETTINGS.set(plain, "api.restapi.allowed_hosts", NAME);
         Await.until(
                 "the peer with TLS answers",
                 Duration.ofSeconds(60),
@@ -136,9 +136,9 @@ class CtlProxyTest {
     }
 
     @AfterAll
-    static void endPeers() {
+    static void endThePeer() {
         secure.close();
-        plain.close();
+        SETTINGS.close();
     }
 
     @BeforeEach
@@ -156,15 +156,7 @@ class CtlProxyTest {
     }
 
     private static Program.Result direct(String... words) {
-        return ctl(
-                Map.of(),
-                concat(
-                        List.of(
-                                "--host",
-                                "/ip4/127.0.0.1/tcp/" + secure.apiPort(),
-                                "--https",
-                                "--no-check-certificate"),
-                        words));
+        return secure.ctl(concat(List.of("--https", "--no-check-certificate"), words));
     }
 
     private static String[] concat(List<String> first, String... others) {

@@ -87,33 +87,53 @@ class DamagedStoreTest {
         }
     }
 
+    /** The new store that replaces the vanished one is the one that gets corrupted, which saves a start. */
     @Test
-    void aCorruptLogACorruptTableAndFailingWritesAreProblems() throws Exception {
+    void aVanishedStoreIsRefusedAndCorruptionOfTheNextOneIsReported() throws Exception {
         try (TestPeer peer = peer(json -> {}).start()) {
-            Path store = peer.folder().resolve("pinion/data/rocksdb");
-            String unpinned = add(peer, 1, 1000);
-            add(peer, 2, 1000);
-            peer.stop();
-            Path table = flip(store, ".*sst", 2);
-            peer.start();
-            String lost = add(peer, 3, 1000);
-            peer.kill();
-            flip(store, ".*log", 3);
-
-            assertThat(peer.service("state", "export").err()).contains("write-ahead log has a corrupt record");
-            peer.start();
-            awaitProblem(peer, "datastore-log-damaged");
-            assertThat(peer.get("/allocations/" + lost).status()).isEqualTo(404);
-
-            peer.ctl("pin", "rm", "--wait", unpinned).expectSuccess();
-            peer.ctl("ipfs", "gc", "--local");
-            awaitProblem(peer, "datastore-corrupt");
-            awaitProblem(peer, table.getFileName().toString());
-            add(peer, 4, 1000);
-            assertThat(peer.get("/health/ready").status()).isEqualTo(200);
-
-            assertNotReadyWhileWritesFail(peer, lost);
+            assertAVanishedStoreNeedsTheFlagAndADamagedBundleCacheNeedsNothing(peer);
+            assertACorruptLogACorruptTableAndFailingWritesAreProblems(peer);
         }
+    }
+
+    private void assertAVanishedStoreNeedsTheFlagAndADamagedBundleCacheNeedsNothing(TestPeer peer) throws Exception {
+        peer.stop();
+        Path store = peer.folder().resolve("pinion/data");
+        Files.move(store, folder.resolve("unmounted"));
+        assertThat(peer.startWithoutWaiting().awaitEnd()).isEqualTo(1);
+        assertThat(peer.log()).contains("missing or empty", "--new-store");
+        assertThat(store).doesNotExist();
+
+        DiskFaults.damage(peer.folder().resolve("pinion/karaf/data/cache/bundle30/bundle.info"), "empty");
+        peer.with("CLUSTER_CLOSEDUNTILJOINED", "false").start("--new-store");
+
+        assertThat(peer.log()).contains("rebuilding Karaf's bundle cache");
+    }
+
+    private void assertACorruptLogACorruptTableAndFailingWritesAreProblems(TestPeer peer) throws Exception {
+        Path store = peer.folder().resolve("pinion/data/rocksdb");
+        String unpinned = add(peer, 1, 1000);
+        add(peer, 2, 1000);
+        peer.stop();
+        Path table = flip(store, ".*sst", 2);
+        peer.start();
+        String lost = add(peer, 3, 1000);
+        peer.kill();
+        flip(store, ".*log", 3);
+
+        assertThat(peer.service("state", "export").err()).contains("write-ahead log has a corrupt record");
+        peer.start();
+        awaitProblem(peer, "datastore-log-damaged");
+        assertThat(peer.get("/allocations/" + lost).status()).isEqualTo(404);
+
+        peer.ctl("pin", "rm", "--wait", unpinned).expectSuccess();
+        peer.ctl("ipfs", "gc", "--local");
+        awaitProblem(peer, "datastore-corrupt");
+        awaitProblem(peer, table.getFileName().toString());
+        add(peer, 4, 1000);
+        assertThat(peer.get("/health/ready").status()).isEqualTo(200);
+
+        assertNotReadyWhileWritesFail(peer, lost);
     }
 
     @Test
@@ -133,24 +153,6 @@ class DamagedStoreTest {
             peer.start("--bootstrap", peers.all().get(1).clusterAddress());
 
             cluster.awaitStatus(peer, cid, "pinned", 3);
-        }
-    }
-
-    @Test
-    void aVanishedStoreNeedsTheFlagAndADamagedBundleCacheNeedsNothing() throws Exception {
-        try (TestPeer peer = peer(json -> {}).start()) {
-            peer.stop();
-            Path store = peer.folder().resolve("pinion/data");
-            Files.move(store, folder.resolve("unmounted"));
-            assertThat(peer.startWithoutWaiting().awaitEnd()).isEqualTo(1);
-            assertThat(peer.log()).contains("missing or empty", "--new-store");
-            assertThat(store).doesNotExist();
-
-            DiskFaults.damage(peer.folder().resolve("pinion/karaf/data/cache/bundle30/bundle.info"), "empty");
-            peer.with("CLUSTER_CLOSEDUNTILJOINED", "false").start("--new-store");
-
-            assertThat(peer.log()).contains("rebuilding Karaf's bundle cache");
-            add(peer, 1, 1000);
         }
     }
 

@@ -163,9 +163,8 @@ class EmbeddedRoutingTest {
     void aDnsLinkIsPinnedReadAndFollowedWithoutKubo() throws Exception {
         assumeTrue(DnsServer.isInstalled(), "dnsmasq is not installed");
         String template = seeker.ctl("follower-template").expectSuccess();
-        String cid = seeker.ctlWithInput(template, "add", "-Q", "-")
-                .expectSuccess()
-                .strip();
+        String cid =
+                seeker.ctlWithInput(template, "add", "-Q", "-").expectSuccess().strip();
         String name = rpc(SEEKER.rpc(), "name/publish?allow-offline=true&arg=" + cid)
                 .path("Name")
                 .asText();

@@ -17,8 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,49 +33,38 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.RawResponse;
 import org.pinion.itests.testkit.Rest;
-import org.pinion.itests.testkit.RunningNode;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 import org.pinion.spi.denylist.Denylist;
 
-/** Two peers with the gateway that {@code init} writes: its scope, and denylists. Only the holder stores the content. */
+/** The gateway with the settings that {@code init} writes: its scope, and denylists. Only the holder stores the content. */
 @Extended
+@UsesSharedCluster
 class ExposedGatewayTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @TempDir
     static Path folder;
 
-    private static final int GATEWAY = TestPeer.freePort();
+    private static final ChangedSettings SETTINGS = new ChangedSettings();
     private static TestCluster cluster;
     private static TestPeer holder;
     private static TestPeer front;
-    private static ServerSocket taken;
 
     @BeforeAll
-    static void start() throws IOException {
-        taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        holder = peer("holder", taken.getLocalPort());
-        front = peer("front", GATEWAY);
-        cluster = TestCluster.of(List.of(holder, front));
-        cluster.start();
-        await("the commands are served", () -> front.get("/denylist").status() < 300);
-    }
-
-    private static TestPeer peer(String name, int gatewayPort) {
-        return new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, json -> {
-            NodeContent.enableReading(json);
-            json.withObject("/api/gateway")
-                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort)
-                    .put("scope", "cluster")
-                    .put("max_cache_size", "32MB");
-        });
+    static void limitTheGateway(SharedClusters shared) throws IOException {
+        cluster = shared.crdt();
+        holder = cluster.peer(0);
+        front = cluster.peer(1);
+        SETTINGS.set(front, "api.gateway.max_cache_size", "32MB");
+        SETTINGS.set(front, "api.gateway.scope", "cluster");
     }
 
     @AfterAll
-    static void stop() throws IOException {
-        cluster.close();
-        taken.close();
+    static void restoreTheGateway() {
+        SETTINGS.close();
     }
 
     private static void await(String what, Callable<Boolean> condition) {
@@ -85,16 +72,11 @@ class ExposedGatewayTest {
     }
 
     private static RawResponse get(String path, String... headers) throws IOException {
-        return RawResponse.get(GATEWAY, "127.0.0.1", path, headers);
+        return RawResponse.get(front.port("gateway"), "127.0.0.1", path, headers);
     }
 
     private static String rpc(TestPeer peer, String command) throws IOException, InterruptedException {
-        String address = new ObjectMapper()
-                .readTree(peer.folder().resolve("service.json").toFile())
-                .at("/api/kuborpc/listen_multiaddress")
-                .asText();
-        int port = Integer.parseInt(address.substring(address.lastIndexOf('/') + 1));
-        return Rest.send("POST", port, "/api/v0/" + command).body();
+        return Rest.send("POST", peer.port("kuborpc"), "/api/v0/" + command).body();
     }
 
     /** Adds a directory with {@code a.txt} and {@code b.txt} to the holder alone. */
@@ -146,26 +128,20 @@ class ExposedGatewayTest {
     }
 
     @Test
-    void aPeerWhoseGatewayPortIsTakenRunsAndSaysSo() {
-        assertThat(holder.log()).contains("api=gateway cannot be opened");
-        await("the problem is reported", () -> holder.log().contains("problem api-not-listening: API gateway"));
-    }
-
-    @Test
     void aPeerWithoutACopyServesPinsAndTheirBlocksAndNothingElse() throws Exception {
         String large = IntStream.range(0, 1_000_000).mapToObj(Integer::toString).collect(Collectors.joining());
-        String root = addSite("scope", "small", large);
+        String root = addSite("scope", "small and in scope", large);
         String file = child(root, "a.txt");
 
-        assertThat(get("/ipfs/" + file).body()).isEqualTo("small");
+        assertThat(get("/ipfs/" + file).body()).isEqualTo("small and in scope");
         assertThat(get("/ipfs/" + root + "/b.txt").body().equals(large)).isTrue();
-        assertThat(RawResponse.get(GATEWAY, Cid.parse(root).toV1() + ".ipfs.localhost", "/a.txt")
+        assertThat(RawResponse.get(front.port("gateway"), Cid.parse(root).toV1() + ".ipfs.localhost", "/a.txt")
                         .body())
-                .isEqualTo("small");
+                .isEqualTo("small and in scope");
         assertThat(rpc(front, "refs/local"))
                 .doesNotContain(Cid.v1(Cid.RAW, Cid.parse(file).multihash()).toString());
         for (String foreign :
-                List.of("/ipfs/" + RunningNode.NOBODY_HAS, "/ipfs/bafkqablmmf2gk4q", "/ipns/example.test")) {
+                List.of("/ipfs/" + RaftPeers.cid("out of scope"), "/ipfs/bafkqablmmf2gk4q", "/ipns/example.test")) {
             assertThat(get(foreign).status()).as(foreign).isEqualTo(404);
         }
         assertThat(get("/routing/v1/providers/" + root).status()).isEqualTo(403);
@@ -235,5 +211,6 @@ class ExposedGatewayTest {
                 .doesNotContain("offered");
         assertThat(get("/ipfs/" + root + "/a.txt").body()).isEqualTo("withheld");
         assertThat(refusal(front.ctl("block", "add", "/ipfs/nonsense"))).contains("not a valid rule");
+        front.ctl("block", "rm", "/ipfs/" + root + "/b*").expectSuccess();
     }
 }

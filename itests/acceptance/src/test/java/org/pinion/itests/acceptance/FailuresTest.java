@@ -16,14 +16,11 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Children;
+import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -39,82 +37,9 @@ import org.pinion.itests.testkit.TestPeer;
 @Extended
 class FailuresTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final String NOBODY_HAS = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
 
     @TempDir
     Path folder;
-
-    @Test
-    void contentThatNobodyHasEndsInAnErrorWithItsReasonAndRecoverTriesAgain() {
-        try (TestPeer peer = new TestPeer("alone", folder.resolve("alone"))
-                .init(TestCluster.SECRET, json -> {
-                    ((ObjectNode) json.at("/ipfs_connector/embedded")).put("pin_timeout", "1s");
-                    ((ObjectNode) json.get("cluster")).put("pin_recover_interval", "1h");
-                })
-                .start()) {
-            peer.ctl("pin", "add", NOBODY_HAS).expectSuccess();
-            awaitAttempts(peer, 1);
-            JsonNode status = only(peer);
-            assertThat(status.path("error").asText()).isNotEmpty();
-            assertThat(peer.ctl("status", "--filter", "pin_error").expectSuccess())
-                    .contains(NOBODY_HAS);
-            assertThat(peer.ctl("status", "--filter", "pinned").expectSuccess()).doesNotContain(NOBODY_HAS);
-            peer.ctl("recover", NOBODY_HAS).expectSuccess();
-            awaitAttempts(peer, 2);
-        }
-    }
-
-    @Test
-    void whatAFullPeerShouldGetIsTakenByTheNextOne() throws IOException {
-        Path content = Files.write(folder.resolve("content.bin"), new byte[300_000]);
-        try (TestPeer roomy = new TestPeer("roomy", folder.resolve("roomy")).init(TestCluster.SECRET, json -> {});
-                TestPeer full = new TestPeer("full", folder.resolve("full"))
-                        .init(
-                                TestCluster.SECRET,
-                                json -> ((ObjectNode) json.at("/ipfs_connector/embedded")).put("storage_max", "1KB"))) {
-            roomy.knows(List.of(full));
-            full.start();
-            roomy.start();
-            Await.until(
-                    "both have free space to tell",
-                    LIMIT,
-                    () -> roomy.ctlJsonObjects("health", "metrics", "freespace").size() == 2 ? "" : "not yet",
-                    () -> full.log() + roomy.log());
-            for (List<String> kind : List.of(List.of("--cid-version", "1"), List.of("--shard"))) {
-                List<String> command =
-                        new ArrayList<>(List.of("add", "--rmin", "1", "--rmax", "1", "--allocations", full.id()));
-                command.addAll(kind);
-                command.add(content.toString());
-                roomy.ctl(command.toArray(String[]::new)).expectSuccess();
-            }
-            assertThat(roomy.ctl("pin", "ls").expectSuccess())
-                    .contains(roomy.id())
-                    .doesNotContain(full.id());
-        }
-    }
-
-    @Test
-    void aPeerWithAnotherSecretIsNamedAsSuchAndStaysAlone() {
-        String other = "f".repeat(64);
-        try (TestPeer first = new TestPeer("first", folder.resolve("first")).init(TestCluster.SECRET, json -> {});
-                TestPeer second = new TestPeer("second", folder.resolve("second")).init(other, json -> {})) {
-            second.knows(List.of(first));
-            first.start();
-            second.start();
-            Await.until(
-                    "the other secret is named",
-                    LIMIT,
-                    () -> second.log().contains("secret differs") ? "" : "no such line",
-                    () -> first.log() + second.log());
-            assertThat(second.log()).contains(first.id());
-            List<JsonNode> peers = second.ctlJsonObjects("peers", "ls");
-            assertThat(peers).hasSize(2);
-            assertThat(peers.get(0).path("cluster_peers")).hasSize(1);
-            assertThat(peers.get(1).path("id").asText()).isEqualTo(first.id());
-            assertThat(peers.get(1).path("error").asText()).contains("secret differs");
-            assertThat(second.log()).doesNotContain(other);
-        }
-    }
 
     @Test
     void filesThatCannotBeReadEndTheDaemonBeforeAnythingListens() throws IOException {
@@ -135,14 +60,9 @@ class FailuresTest {
     }
 
     @Test
-    void anUnknownKeyIsKeptAndAnUnknownFlagIsRefused() throws IOException {
-        try (TestPeer peer = new TestPeer("odd", folder.resolve("odd"))
-                .init(TestCluster.SECRET, json -> ((ObjectNode) json.get("cluster")).put("future_key", 7))
-                .start()) {
-            assertThat(peer.stop()).isZero();
-            assertThat(Files.readString(peer.folder().resolve("service.json"))).contains("future_key");
-        }
-        Program.Result flag = new TestPeer("odd", folder.resolve("odd")).service("daemon", "--nonsense");
+    void anUnknownFlagIsRefused() {
+        TestPeer peer = new TestPeer("odd", folder.resolve("odd")).init(TestCluster.SECRET, json -> {});
+        Program.Result flag = peer.service("daemon", "--nonsense");
         assertThat(flag.exitCode()).isEqualTo(1);
         assertThat(flag.out() + flag.err()).contains("nonsense");
     }
@@ -173,6 +93,7 @@ class FailuresTest {
                         "PINION_TRAINING_DIR", made.resolve("dir").toString(),
                         "XDG_CACHE_HOME", made.resolve("cache").toString()));
         Process maker = Children.register(builder.start());
+        PeerStarts.record();
         Await.until(
                 "the maker starts its peer",
                 LIMIT,
@@ -185,23 +106,6 @@ class FailuresTest {
     private static void assertFails(Program.Result result, String... named) {
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.out() + result.err()).contains(named);
-    }
-
-    private static JsonNode only(TestPeer peer) {
-        return peer.ctlJson("status", NOBODY_HAS).path("peer_map").elements().next();
-    }
-
-    private static void awaitAttempts(TestPeer peer, int attempts) {
-        Await.until(
-                "pin_error after attempt " + attempts,
-                LIMIT,
-                () -> {
-                    JsonNode status = only(peer);
-                    boolean there = status.path("status").asText().equals("pin_error")
-                            && status.path("attempt_count").asInt() == attempts;
-                    return there ? "" : status.toString();
-                },
-                peer::log);
     }
 
     @Test

@@ -71,8 +71,8 @@ class ImportTest {
                 .init(TestCluster.SECRET, json -> {
                     NodeContent.enableReading(json);
                     json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s");
-                    // As shipped. With the tests' five seconds the retries keep step with the import's polls, which then
-                    // may never see the error between two attempts.
+                    // As shipped. With the tests' five seconds the retries keep step with the import's polls,
+                    // which then may never see the error between two attempts.
                     json.withObject("/cluster").put("pin_recover_interval", "12m");
                 })
                 .start();
@@ -94,7 +94,8 @@ class ImportTest {
             String url = "http://127.0.0.1:" + service.port("pinsvcapi");
             String file = Files.writeString(folder.resolve("site"), "a site that moves")
                     .toString();
-            String added = service.ctl("--token", token, "add", "-Q", "--wait", "--name=site", "--metadata=owner=ada", file)
+            String added = service.ctl(
+                            "--token", token, "add", "-Q", "--wait", "--name=site", "--metadata=owner=ada", file)
                     .expectSuccess();
             NodeContent site = new NodeContent(added.strip(), "a site that moves");
             String unavailable =

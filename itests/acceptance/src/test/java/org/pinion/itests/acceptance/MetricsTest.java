@@ -48,7 +48,7 @@ import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** What Prometheus finds at three running peers, and whether etc/monitoring asks for what is there. */
+/** What Prometheus finds at two running peers, and whether etc/monitoring asks for what is there. */
 @Extended
 class MetricsTest {
     private static final Path MONITORING = Path.of("..", "..", "etc", "monitoring");
@@ -113,7 +113,7 @@ class MetricsTest {
 
     @BeforeAll
     static void startPeers() throws Exception {
-        cluster = TestCluster.of(3, folder, json -> {
+        cluster = TestCluster.of(2, folder, json -> {
                     int port = TestPeer.freePort();
                     PORTS.add(port);
                     ((ObjectNode) json.at("/observations/metrics"))
@@ -238,7 +238,7 @@ class MetricsTest {
             await(prometheus, "all peers are scraped", () -> {
                 String value =
                         query(api, "sum(up{job=\"pinion\"})").at("/0/value/1").asText();
-                return value.equals("3") ? "" : value + " of 3";
+                return value.equals("2") ? "" : value + " of 2";
             });
             await(prometheus, "all rules work", () -> {
                 JsonNode rules = JSON.readTree(get(api + "rules")).at("/data/groups/0/rules");

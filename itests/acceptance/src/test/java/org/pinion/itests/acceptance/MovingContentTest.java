@@ -192,7 +192,9 @@ class MovingContentTest {
     @Test
     @Order(5)
     void leaveOnShutdownDrainsThePeerAndKeepsItsPinsIfNobodyCanTakeThem() throws Exception {
-        assertThat(cluster.peers()).as("the peers that the previous case leaves").hasSize(2);
+        assertThat(cluster.peers())
+                .as("the peers that the previous case leaves")
+                .hasSize(2);
         cluster.set("cluster.leave_on_shutdown", "true");
         TestPeer leaving = cluster.peer(1);
         Content content = cluster.add(leaving, RANDOM, 2_000_000, 1, leaving);

@@ -79,7 +79,13 @@ class PlacementRulesTest {
                 .contains("is pinned", "+ peer2 is allocated", "- peer1 is eligible");
 
         String ruled = add(
-                eu0, "placed by rules", "--local", "--rmin=1", "--rmax=1", "--require=region=eu", "--exclude=peer=peer0");
+                eu0,
+                "placed by rules",
+                "--local",
+                "--rmin=1",
+                "--rmax=1",
+                "--require=region=eu",
+                "--exclude=peer=peer0");
         assertThat(holders(eu0, ruled)).containsExactly(eu1.id());
         cluster.awaitStatus(eu0, ruled, "pinned", 1);
 

@@ -142,7 +142,8 @@ class RaftTest {
     @Test
     @Order(4)
     void recordsAreImportedAndExportedWithAnEmptyPinSet() throws IOException {
-        TestPeer offline = new TestPeer("offline", folder.resolve("offline")).init(TestCluster.SECRET, TestPeer::useRaft);
+        TestPeer offline =
+                new TestPeer("offline", folder.resolve("offline")).init(TestCluster.SECRET, TestPeer::useRaft);
         Path empty = Files.createFile(folder.resolve("empty.jsonl"));
         Files.copy(a.folder().resolve("pins.jsonl.records"), Path.of(empty + ".records"));
         Path export = folder.resolve("again.jsonl");

@@ -174,13 +174,9 @@ class ReadingTest {
     @Test
     @Order(3)
     void readingNeedsTheCredentialsOfTheRestApi() throws Exception {
-        reader.stop();
-        reader.changeConfiguration(json -> json.withObject("/api/restapi")
-                .putObject("basic_auth_credentials")
-                .put("me", "secret"));
-        reader.start();
+        ChangedSettings.apply(reader, "api.restapi.basic_auth_credentials", "{\"me\":\"secret\"}");
         Await.until(
-                "the content endpoints have started",
+                "the credentials are accepted",
                 Duration.ofSeconds(30),
                 () -> reader.ctl("--force-http", "--basic-auth", CREDENTIALS, "cat", "bafkqaatine")
                                 .out()

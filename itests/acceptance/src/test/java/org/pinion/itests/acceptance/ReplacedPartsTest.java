@@ -25,79 +25,88 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** A peer goes on with another datastore or another tracker than the one it had. */
+/** A peer goes on with another datastore or another tracker than the one it had. The cases run in order. */
 @Extended
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReplacedPartsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int PINS = 300;
 
-    @TempDir
-    Path folder;
+    private TestPeer peer;
 
-    @Test
-    void thePinsMoveToAnotherDatastoreByExportAndImport() throws Exception {
-        try (TestPeer peer = new TestPeer("mover", folder.resolve("mover"))
-                .init(TestCluster.SECRET, ReplacedPartsTest::withShortPins)
-                .start()) {
-            for (int i = 0; i < PINS; i++) {
-                assertThat(peer.post("/pins/" + inlineCid(i) + "?name=pin" + i + "&meta-number=" + i)
-                                .status())
-                        .isEqualTo(200);
-            }
-            List<String> before = allocations(peer);
-            assertThat(before).hasSize(PINS);
-            assertThat(peer.stop()).isZero();
-            Path lines = folder.resolve("pins.jsonl");
-            Files.writeString(lines, peer.service("state", "export").expectSuccess());
-
-            peer.changeConfiguration(
-                    json -> ((ObjectNode) json.get("datastore")).removeAll().putObject("mvstore"));
-            peer.service("state", "import", "-f", lines.toString()).expectSuccess();
-            assertThat(peer.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
-            peer.start();
-
-            assertThat(allocations(peer)).isEqualTo(before);
-            awaitStatuses(peer, "pinned", PINS);
-            assertThat(peer.post("/pins/" + inlineCid(PINS)).status()).isEqualTo(200);
-            peer.kill();
-            peer.start();
-            assertThat(allocations(peer)).hasSize(PINS + 1);
-            assertThat(peer.stop()).isZero();
-            assertThat(peer.service("state", "export").expectSuccess().lines()).hasSize(PINS + 1);
-            peer.service("state", "cleanup", "-f").expectSuccess();
-            assertThat(peer.service("state", "export").expectSuccess()).isBlank();
+    @BeforeAll
+    void startAPeerWithPins(@TempDir Path folder) throws Exception {
+        peer = new TestPeer("peer", folder.resolve("peer")).init(TestCluster.SECRET, ReplacedPartsTest::withShortPins);
+        peer.start();
+        for (int i = 0; i < PINS; i++) {
+            assertThat(peer.post("/pins/" + inlineCid(i) + "?name=pin" + i + "&meta-number=" + i)
+                            .status())
+                    .isEqualTo(200);
         }
     }
 
-    @Test
-    void statusesAndAttemptsStayWhenTheTrackerIsAnotherOneInTheNextRun() throws Exception {
-        try (TestPeer peer = new TestPeer("swapper", folder.resolve("swapper"))
-                .init(TestCluster.SECRET, ReplacedPartsTest::withShortPins)
-                .start()) {
-            for (int i = 0; i < 50; i++) {
-                assertThat(peer.post("/pins/" + inlineCid(i)).status()).isEqualTo(200);
-            }
-            String nowhere = "bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku";
-            assertThat(peer.post("/pins/" + nowhere).status()).isEqualTo(200);
-            awaitStatuses(peer, "pinned", 50);
-            int attempts = awaitFailure(peer, nowhere, 1);
+    @AfterAll
+    void stopPeer() {
+        peer.close();
+    }
 
-            for (String tracker : List.of("maptracker", "stateless")) {
-                assertThat(peer.stop()).isZero();
-                peer.changeConfiguration(json ->
-                        ((ObjectNode) json.get("pin_tracker")).removeAll().putObject(tracker));
-                peer.start();
-                awaitStatuses(peer, "pinned", 50);
-                attempts = awaitFailure(peer, nowhere, attempts + 1);
-            }
-            assertThat(peer.delete("/pins/" + nowhere).status()).isEqualTo(200);
+    @Test
+    @Order(1)
+    void statusesAndAttemptsStayWhenTheTrackerIsAnotherOneInTheNextRun() throws Exception {
+        String nowhere = "bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku";
+        assertThat(peer.post("/pins/" + nowhere).status()).isEqualTo(200);
+        awaitStatuses(peer, "pinned", PINS);
+        int attempts = awaitFailure(peer, nowhere, 1);
+
+        for (String tracker : List.of("maptracker", "stateless")) {
+            assertThat(peer.stop()).isZero();
+            peer.changeConfiguration(
+                    json -> ((ObjectNode) json.get("pin_tracker")).removeAll().putObject(tracker));
+            peer.start();
+            awaitStatuses(peer, "pinned", PINS);
+            attempts = awaitFailure(peer, nowhere, attempts + 1);
         }
+        assertThat(peer.delete("/pins/" + nowhere).status()).isEqualTo(200);
+    }
+
+    @Test
+    @Order(2)
+    void thePinsMoveToAnotherDatastoreByExportAndImport(@TempDir Path folder) throws Exception {
+        List<String> before = allocations(peer);
+        assertThat(before).hasSize(PINS);
+        assertThat(peer.stop()).isZero();
+        Path lines = folder.resolve("pins.jsonl");
+        Files.writeString(lines, peer.service("state", "export").expectSuccess());
+
+        peer.changeConfiguration(
+                json -> ((ObjectNode) json.get("datastore")).removeAll().putObject("mvstore"));
+        peer.service("state", "import", "-f", lines.toString()).expectSuccess();
+        assertThat(peer.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
+        peer.start();
+
+        assertThat(allocations(peer)).isEqualTo(before);
+        awaitStatuses(peer, "pinned", PINS);
+        assertThat(peer.post("/pins/" + inlineCid(PINS)).status()).isEqualTo(200);
+        peer.kill();
+        peer.start();
+        assertThat(allocations(peer)).hasSize(PINS + 1);
+        assertThat(peer.stop()).isZero();
+        assertThat(peer.service("state", "export").expectSuccess().lines()).hasSize(PINS + 1);
+        peer.service("state", "cleanup", "-f").expectSuccess();
+        assertThat(peer.service("state", "export").expectSuccess()).isBlank();
     }
 
     private static void withShortPins(ObjectNode json) {

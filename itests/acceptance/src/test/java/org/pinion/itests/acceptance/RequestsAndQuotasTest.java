@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,31 +27,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.Links;
 import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The requests and quotas of users on real peers. */
 @Extended
+@UsesSharedCluster
 class RequestsAndQuotasTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    private static final List<String> USERS = List.of("quinn", "quade");
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final Map<String, String> tokens = new HashMap<>();
 
-    @TempDir
-    Path folder;
+    /** The CIDs that other classes have left in the cluster. */
+    private final Set<String> earlier = new HashSet<>();
 
     private CompletableFuture<Rest.Answer> send(TestPeer peer, String user, String method, String path, String body) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + peer.apiPort() + path))
@@ -107,64 +112,65 @@ class RequestsAndQuotasTest {
 
     private void addUsers(List<TestPeer> peers) throws IOException {
         TestPeer first = peers.get(0);
-        await(first, "", "/records", "\"writable\":true");
-        for (String user : List.of("root", "alice", "bob")) {
+        tokens.put("root", SharedClusters.ADMIN_TOKEN);
+        for (String user : USERS) {
             expect(first, "root", "POST", "/users/" + user);
-            String created = expect(
-                    first,
-                    "root",
-                    "POST",
-                    "/tokens?name=test&user=" + user + "&role=" + (user.equals("root") ? "admin" : "own"));
+            String created = expect(first, "root", "POST", "/tokens?name=test&role=own&user=" + user);
             tokens.put(user, JSON.readTree(created).get("token").asText());
         }
-        peers.forEach(peer -> await(peer, "bob", "/whoami", "bob"));
+        peers.forEach(peer -> USERS.forEach(user -> await(peer, user, "/whoami", "token test")));
+        peers.forEach(peer -> pinsOfThisTest(peer).forEach(pin -> earlier.add(cidOf(pin))));
     }
 
+    private List<String> pinsOfThisTest(TestPeer peer) {
+        return expect(peer, "root", "GET", "/allocations")
+                .lines()
+                .filter(pin -> !earlier.contains(cidOf(pin)))
+                .toList();
+    }
+
+    private static String cidOf(String pin) {
+        try {
+            return JSON.readTree(pin).path("cid").asText();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** {@link RevocationTest} has the partition in which a minority gets nothing. */
     @Test
-    void underRaftConcurrentRequestsGetExactlyTheQuotaAndAMinorityGetsNothing() throws Exception {
-        try (Links links = new Links();
-                RaftPeers raft = RaftPeers.of(3, folder, RaftPeers::impatient)
-                        .behind(links)
-                        .start()) {
-            List<TestPeer> peers = raft.all();
-            TestPeer leader = raft.leader(peers.get(0));
-            addUsers(peers);
+    void underRaftConcurrentRequestsGetExactlyTheQuota(SharedClusters shared) throws Exception {
+        List<TestPeer> peers = shared.raft().peers();
+        TestPeer leader = new RaftPeers(peers).leader(peers.get(0));
+        addUsers(peers);
+        try {
             publishAndAwaitTheSecret(leader, peers);
             expect(leader, "root", "POST", "/quotas/*?pins=7");
-            peers.forEach(peer -> await(peer, "alice", "/quotas/alice", "\"max_pins\":7"));
+            peers.forEach(peer -> await(peer, "quinn", "/quotas/quinn", "\"max_pins\":7"));
 
             List<CompletableFuture<Rest.Answer>> pins = IntStream.range(0, 45)
-                    .mapToObj(i -> send(peers.get(i % 3), "alice", "POST", "/pins/" + RaftPeers.cid("pin " + i), ""))
+                    .mapToObj(i -> send(
+                            peers.get(i % 3), "quinn", "POST", "/pins/" + RaftPeers.cid("pin within a quota " + i), ""))
                     .toList();
 
             assertThat(pins.stream().map(CompletableFuture::join).filter(answer -> answer.status() != 200))
                     .hasSize(38)
                     .allMatch(answer -> answer.body().contains("of 7 allowed pins are used"));
-            await(leader, "alice", "/quotas/alice", "\"pins\":7,");
-            assertThat(expect(leader, "root", "GET", "/allocations").lines())
+            await(leader, "quinn", "/quotas/quinn", "\"pins\":7,");
+            assertThat(pinsOfThisTest(leader))
                     .as("seven requests and the published version")
                     .hasSize(8);
-
-            expect(leader, "root", "POST", "/quotas/bob?pins=1");
-            TestPeer cutOff = raft.besides(leader);
-            await(cutOff, "bob", "/quotas/bob", "\"max_pins\":1");
-            RaftPeers.cutOff(links, cutOff);
-            CompletableFuture<Rest.Answer> isolated =
-                    send(cutOff, "bob", "POST", "/pins/" + RaftPeers.cid("minority"), "");
-            expect(leader, "bob", "POST", "/pins/" + RaftPeers.cid("majority"));
-            links.allow((from, to) -> true);
-
-            assertThat(isolated.join().status()).isNotEqualTo(200);
-            await(cutOff, "bob", "/quotas/bob", "\"pins\":1,");
-            assertThat(send(leader, "root", "GET", "/allocations/" + RaftPeers.cid("minority"))
-                            .status())
-                    .isEqualTo(404);
+        } finally {
+            send(leader, "root", "DELETE", "/quotas/*");
+            leader.ctl("requests", "rm", "quinn");
+            leader.ctl("name", "rm", "quota-blog");
         }
     }
 
     /** No setting names a secret for the keys, so the members have to hand it to each other. */
     private void publishAndAwaitTheSecret(TestPeer publisher, List<TestPeer> peers) throws IOException {
-        String path = "/names/blog/versions?cid=" + root(add(publisher, "root", "cid-version=1", "a page"));
+        String path = "/names/quota-blog/versions?cid="
+                + root(add(publisher, "root", "cid-version=1", "a page beside quotas"));
         Await.until(
                 "the name is published",
                 PATIENCE,
@@ -184,82 +190,83 @@ class RequestsAndQuotasTest {
     }
 
     @Test
-    void underCrdtUsersShareContentWithinTheirQuotas() throws Exception {
-        try (TestCluster cluster = TestCluster.of(
-                        2, folder, json -> json.withObject("/maintenance/trash").put("retention", "1h"))
-                .start()) {
-            TestPeer a = cluster.peer(0);
-            TestPeer b = cluster.peer(1);
-            addUsers(cluster.peers());
-            a.with("CLUSTER_TOKEN", Objects.requireNonNull(tokens.get("root")));
-            assertThat(a.ctl("quota", "set", "--bytes", "1kB", "bob").expectSuccess())
-                    .contains("bob: size 0 B of 1.0 kB, pins 0 of unlimited");
-            await(b, "bob", "/quotas/bob", "\"max_bytes\":1000");
-            assertThat(send(b, "bob", "GET", "/quotas/alice").status()).isEqualTo(403);
+    void underCrdtUsersShareContentWithinTheirQuotas(SharedClusters clusters) throws Exception {
+        TestCluster cluster = clusters.withUsers();
+        TestPeer a = cluster.peer(0);
+        TestPeer b = cluster.peer(1);
+        addUsers(cluster.peers());
+        try (ChangedSettings settings = new ChangedSettings()) {
+            for (TestPeer peer : cluster.peers()) {
+                settings.set(peer, "maintenance.trash.retention", "1h");
+            }
+            assertThat(a.ctl("quota", "set", "--bytes", "1kB", "quade").expectSuccess())
+                    .contains("quade: size 0 B of 1.0 kB, pins 0 of unlimited");
+            await(b, "quade", "/quotas/quade", "\"max_bytes\":1000");
+            assertThat(send(b, "quade", "GET", "/quotas/quinn").status()).isEqualTo(403);
 
-            String shared = root(add(a, "alice", "name=hers", "shared"));
+            String shared = root(add(a, "quinn", "name=hers", "within two quotas"));
             await(b, "root", "/allocations", shared);
-            assertThat(root(add(b, "bob", "name=his&expire-in=1h", "shared"))).isEqualTo(shared);
+            assertThat(root(add(b, "quade", "name=his&expire-in=1h", "within two quotas")))
+                    .isEqualTo(shared);
             assertThat(expect(b, "root", "GET", "/allocations/" + shared)).contains("\"expire_at\":\"0001-");
-            assertThat(expect(b, "bob", "GET", "/pins/" + shared))
+            assertThat(expect(b, "quade", "GET", "/pins/" + shared))
                     .contains("his")
                     .doesNotContain("hers", "pinion.requests");
 
             String large = "0123456789".repeat(200);
-            assertThat(add(b, "bob", "", large).body()).contains("of 1000 allowed bytes are used");
-            String tooLarge = root(add(a, "alice", "", large));
-            expect(b, "bob", "POST", "/pins/" + tooLarge);
-            await(b, "bob", "/pins/" + tooLarge, "of 1000 allowed bytes are used");
-            expect(b, "bob", "DELETE", "/pins/" + tooLarge);
+            assertThat(add(b, "quade", "", large).body()).contains("of 1000 allowed bytes are used");
+            String tooLarge = root(add(a, "quinn", "", large));
+            expect(b, "quade", "POST", "/pins/" + tooLarge);
+            await(b, "quade", "/pins/" + tooLarge, "of 1000 allowed bytes are used");
+            expect(b, "quade", "DELETE", "/pins/" + tooLarge);
 
             String sharded = root(add(
-                    a, "alice", "shard=true&shard-size=1000&chunker=size-100&cid-version=1", "abcdefg".repeat(200)));
-            assertThat(expect(a, "alice", "GET", "/allocations").lines()).hasSize(3);
-            expect(a, "alice", "DELETE", "/pins/" + sharded);
-            assertThat(expect(a, "root", "GET", "/allocations").lines()).hasSize(2);
+                    a, "quinn", "shard=true&shard-size=1000&chunker=size-100&cid-version=1", "abcdefg".repeat(200)));
+            assertThat(expect(a, "quinn", "GET", "/allocations").lines()).hasSize(3);
+            expect(a, "quinn", "DELETE", "/pins/" + sharded);
+            assertThat(pinsOfThisTest(a)).hasSize(2);
 
-            await(a, "root", "/requests?cid=" + shared, "bob");
+            await(a, "root", "/requests?cid=" + shared, "quade");
             expect(a, "root", "DELETE", "/pins/" + shared);
-            assertThat(expect(a, "bob", "GET", "/allocations")).doesNotContain(shared);
+            assertThat(expect(a, "quade", "GET", "/allocations")).doesNotContain(shared);
             await(a, "root", "/trash", shared);
             a.ctl("trash", "restore", shared).expectSuccess();
-            await(b, "bob", "/allocations", "his");
+            await(b, "quade", "/allocations", "his");
 
-            expect(a, "root", "POST", "/quotas/bob?pins=2&bytes=unlimited");
-            await(a, "bob", "/quotas/bob", "\"max_pins\":2");
-            expect(a, "bob", "POST", "/pins/" + tooLarge);
-            expect(a, "alice", "DELETE", "/pins/" + tooLarge);
-            await(a, "bob", "/quotas/bob", "\"pins\":2,");
-            assertThat(a.ctl("requests", "rm", "bob").expectSuccess()).contains("ended 2 requests of bob");
-            assertThat(expect(a, "root", "GET", "/allocations").lines())
-                    .singleElement()
-                    .asString()
-                    .contains("hers");
+            expect(a, "root", "POST", "/quotas/quade?pins=2&bytes=unlimited");
+            await(a, "quade", "/quotas/quade", "\"max_pins\":2");
+            expect(a, "quade", "POST", "/pins/" + tooLarge);
+            expect(a, "quinn", "DELETE", "/pins/" + tooLarge);
+            await(a, "quade", "/quotas/quade", "\"pins\":2,");
+            assertThat(a.ctl("requests", "rm", "quade").expectSuccess()).contains("ended 2 requests of quade");
+            assertThat(pinsOfThisTest(a)).singleElement().asString().contains("hers");
             serveOneself(a, b);
+        } finally {
+            send(a, "root", "DELETE", "/config/policy/access.selfservice");
         }
     }
 
     private void serveOneself(TestPeer a, TestPeer b) throws IOException {
-        assertThat(expect(b, "alice", "GET", "/whoami")).contains("\"may\":[]");
+        assertThat(expect(b, "quinn", "GET", "/whoami")).contains("\"may\":[]");
         a.ctl("config", "set", "access.selfservice", "{\"tokens\":true,\"restore\":true,\"names\":1}")
                 .expectSuccess();
-        await(b, "alice", "/whoami", "[\"tokens\",\"restore\",\"publish\"]");
+        await(b, "quinn", "/whoami", "[\"tokens\",\"restore\",\"publish\"]");
 
-        String thesis = root(add(b, "alice", "name=thesis", "a thesis"));
-        expect(b, "alice", "DELETE", "/pins/" + thesis);
-        assertThat(expect(b, "bob", "GET", "/trash")).doesNotContain(thesis);
-        assertThat(expect(b, "alice", "POST", "/trash/restore?force=true&pin=thesis"))
+        String thesis = root(add(b, "quinn", "name=thesis", "a thesis to restore"));
+        expect(b, "quinn", "DELETE", "/pins/" + thesis);
+        assertThat(expect(b, "quade", "GET", "/trash")).doesNotContain(thesis);
+        assertThat(expect(b, "quinn", "POST", "/trash/restore?force=true&pin=thesis"))
                 .contains("restored " + thesis);
 
-        String created = expect(b, "alice", "POST", "/tokens?name=ci&role=add&publish=blog");
+        String created = expect(b, "quinn", "POST", "/tokens?name=ci&role=add&publish=blog");
         tokens.put("ci", JSON.readTree(created).get("token").asText());
-        assertThat(b.ctl("--token", tokens.get("ci"), "publish", "--name", "blog@alice", thesis)
+        assertThat(b.ctl("--token", tokens.get("ci"), "publish", "--name", "blog@quinn", thesis)
                         .expectSuccess())
                 .contains("/ipns/");
-        assertThat(expect(b, "alice", "GET", "/content/cat?path=blog")).isEqualTo("a thesis");
-        assertThat(send(b, "bob", "GET", "/content/cat?path=blog@alice").status())
+        assertThat(expect(b, "quinn", "GET", "/content/cat?path=blog")).isEqualTo("a thesis to restore");
+        assertThat(send(b, "quade", "GET", "/content/cat?path=blog@quinn").status())
                 .isEqualTo(404);
-        expect(a, "root", "DELETE", "/tokens/test?user=alice");
+        expect(a, "root", "DELETE", "/tokens/test?user=quinn");
         await(b, "ci", "/whoami", "has been revoked");
     }
 }

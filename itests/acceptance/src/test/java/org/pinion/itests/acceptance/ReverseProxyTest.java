@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -138,8 +139,8 @@ class ReverseProxyTest {
         return curl(url, "-w", "%{http_code}", "-Ff=@" + top + "/a", "-Ff=@" + top + "/b", "-Ff=@" + top + "/c");
     }
 
-    private static String pinSet(TestPeer of) {
-        return curl("http://127.0.0.1:" + of.apiPort() + "/state").expectSuccess();
+    private static String pinSet() {
+        return curl("http://127.0.0.1:" + peer.apiPort() + "/state").expectSuccess();
     }
 
     private static InputStream open(String url) throws IOException {
@@ -150,27 +151,21 @@ class ReverseProxyTest {
         return "f01550004" + HexFormat.of().toHexDigits(number);
     }
 
+    /** Comes first, because it needs an empty store. */
     @Test
+    @Order(1)
     void anAddOntoAFullPeerFailsWithItsReason() throws Exception {
-        int proxy = TestPeer.freePort();
-        int node = TestPeer.freePort();
         Path tooMuch = content("too-much", 1_200_000);
-        try (TestPeer full = new TestPeer("full", folder.resolve("full")).init(TestCluster.SECRET, json -> {
-            ((ObjectNode) json.at("/ipfs_connector/embedded")).put("storage_max", "1MB");
-            json.withObject("/maintenance/sizes").put("high_water_percent", 0);
-            ObjectNode api = (ObjectNode) json.get("api");
-            api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + node);
-            api.putObject("ipfsproxy")
-                    .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + proxy)
-                    .put("node_multiaddress", "/ip4/127.0.0.1/tcp/" + node);
-        })) {
-            full.start();
+        try (ChangedSettings settings = new ChangedSettings()) {
+            settings.set(peer, "maintenance.sizes.high_water_percent", "0");
+            settings.set(peer, "ipfs_connector.embedded.storage_max", "1MB");
+            awaitFreeSpace(bytes -> bytes <= 1_000_000);
             for (String version : VERSIONS) {
-                Nginx rest = nginx(full.apiPort(), version);
+                Nginx rest = nginx(peer.apiPort(), version);
                 List<String> urls = List.of(
                         rest.url("/add?wrap-with-directory=true"),
-                        nginx(proxy, version).url("/api/v0/add?wrap-with-directory=true"),
-                        nginx(node, version).url("/api/v0/add?wrap-with-directory=true"));
+                        nginx(PROXY, version).url("/api/v0/add?wrap-with-directory=true"),
+                        nginx(NODE, version).url("/api/v0/add?wrap-with-directory=true"));
                 // the larger one fails long before nginx has sent all of it
                 for (Path top : List.of(tooMuch, large)) {
                     Program.Result added = ctl(rest.multiaddr(), "add", "-r", "-Q", top.toString());
@@ -184,8 +179,25 @@ class ReverseProxyTest {
                     }
                 }
             }
-            assertThat(pinSet(full)).isEmpty();
+            assertThat(pinSet()).isEmpty();
+        } finally {
+            awaitFreeSpace(bytes -> bytes > 1_000_000);
         }
+    }
+
+    /** The node restarts for a new {@code storage_max}, and the allocator learns of it with the next metric. */
+    private static void awaitFreeSpace(LongPredicate expected) {
+        Await.until(
+                "the node reports its new capacity",
+                LIMIT,
+                () -> {
+                    String metrics = peer.get("/monitor/metrics/freespace").body();
+                    long bytes =
+                            new ObjectMapper().readTree(metrics).at("/0/value").asLong();
+                    return bytes > 0 && expected.test(bytes) ? "" : "the metrics are " + metrics;
+                },
+                peer::log);
+        peer.awaitReady();
     }
 
     @Test
@@ -263,7 +275,7 @@ class ReverseProxyTest {
         String host = nginx.multiaddr() + "/http/http-path/" + URLEncoder.encode("my/cluster", UTF_8);
         Path file = Files.writeString(folder.resolve("by-ctl"), "by ctl");
         ctl(host, "add", "--name", "by-ctl", file.toString()).expectSuccess();
-        assertThat(ctl(host, "state", "export").expectSuccess()).isEqualTo(pinSet(peer));
+        assertThat(ctl(host, "state", "export").expectSuccess()).isEqualTo(pinSet());
         assertThat(ctl(host.replace("/http/", "/https/"), "id").out()).contains("the server does not speak TLS");
 
         assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH");
@@ -281,7 +293,7 @@ class ReverseProxyTest {
             browser.awaitText(".chosen", "by-console");
             browser.find("dialog footer .primary").click();
             browser.control("See where it is pinned");
-            assertThat(pinSet(peer)).contains("by-console");
+            assertThat(pinSet()).contains("by-console");
 
             // this proxy ends the list well, but without its record
             Nginx cutting = nginx(
@@ -292,6 +304,22 @@ class ReverseProxyTest {
             browser.control("Export CSV").click();
             browser.awaitText("body", "The list is incomplete");
         }
+    }
+
+    /** Its pins would slow the other cases down. */
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void aLongListOfCidsGetsThrough() throws IOException {
+        List<String> lines = IntStream.rangeClosed(0, 20_000)
+                .mapToObj(i -> i == 20_000 ? "oops" : "ipfs://" + inlineCid(1000 + i))
+                .toList();
+        Path list = Files.write(folder.resolve("long.txt"), lines);
+
+        Program.Result result = ctl(nginx(peer.apiPort()).multiaddr(), "pin", "add", "--file", list.toString());
+
+        assertThat(result.out()).isEqualTo("added: 20000, changed: 0, unchanged: 0, failed: 1\n");
+        assertThat(result.err()).contains("line 20001: not a CID");
+        assertThat(result.exitCode()).isOne();
     }
 
     /** Kills the shared peer, so it comes last. */

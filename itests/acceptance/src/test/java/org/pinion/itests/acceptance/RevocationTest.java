@@ -16,6 +16,8 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,14 +25,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Links;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.RunningNode;
 import org.pinion.itests.testkit.SmallDisk;
+import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -40,94 +51,165 @@ class RevocationTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String REVOKED = "has been revoked";
 
-    @TempDir
-    Path folder;
+    @Nested
+    class UnderCrdt extends Scenario {
+        UnderCrdt() {
+            super(false);
+        }
+    }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"crdt", "raft"})
-    void aRevocationReachesConnectedPeersAndNothingUndoesIt(String consensus) throws Exception {
-        boolean raft = consensus.equals("raft");
-        try (Links links = new Links();
-                RaftPeers peers = raft
-                        ? RaftPeers.of(3, folder, RaftPeers::impatient)
-                        : new RaftPeers(TestCluster.of(3, folder, json -> {}).peers())) {
+    @Nested
+    class UnderRaft extends Scenario {
+        UnderRaft() {
+            super(true);
+        }
+    }
+
+    /** The cases share one cluster and run in order. The last one needs the revocations of the first, and stops the peers. */
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    @SuppressWarnings("NullAway.Init") // JUnit calls start first
+    abstract static class Scenario {
+        private final boolean raft;
+        private final Links links = new Links();
+        private Path folder;
+        private Path backup;
+        private Optional<SmallDisk> disk = Optional.empty();
+        private RaftPeers peers = new RaftPeers(List.of());
+
+        /** Its datastore is on the small disk, if this machine can mount one. */
+        private TestPeer full;
+
+        /** The peer that the partition cuts off. */
+        private TestPeer cutOff;
+
+        private TestPeer healthy;
+
+        /** Under Raft the leader. It is never the peer that is cut off. */
+        private TestPeer writer;
+
+        private TokenClient admin;
+        private TokenClient ci;
+        private TokenClient laptop;
+
+        Scenario(boolean raft) {
+            this.raft = raft;
+        }
+
+        @BeforeAll
+        void start(@TempDir Path temporary) throws Exception {
+            folder = temporary;
+            peers = raft
+                    ? RaftPeers.of(3, folder, RaftPeers::impatient)
+                    : new RaftPeers(TestCluster.of(3, folder, json -> {}).peers());
+            full = peers.all().get(1);
+            disk = SmallDisk.mount(Files.createDirectory(folder.resolve("disk")), 120);
+            disk.ifPresent(small -> full.changeConfiguration(json -> json.putObject("datastore")
+                    .putObject("rocksdb")
+                    .put("folder", small.folder().toString())));
             peers.behind(links).start();
-            TestPeer a = raft ? peers.leader(peers.all().get(0)) : peers.all().get(0);
-            TestPeer b = peers.besides(a);
-            TestPeer c = peers.besides(a, b);
-            TokenClient admin = firstAdministrator(a);
-            admin.require(a, "POST", "/users/alice");
-            admin.require(a, "POST", "/users/bob");
-            TokenClient ci = admin.create(a, "alice", "add", "ci");
-            TokenClient laptop = admin.create(a, "alice", "own", "laptop");
+            writer = raft ? peers.leader(full) : peers.all().get(0);
+            cutOff = peers.besides(writer, full);
+            healthy = peers.besides(cutOff, full);
+
+            admin = firstAdministrator(writer);
+            admin.require(writer, "POST", "/users/alice");
+            admin.require(writer, "POST", "/users/bob");
+            ci = admin.create(writer, "alice", "add", "ci");
+            laptop = admin.create(writer, "alice", "own", "laptop");
             for (TestPeer peer : peers.all()) {
                 laptop.awaitAnswer(peer, "token laptop", LIMIT);
                 ci.awaitAnswer(peer, "token ci", LIMIT);
                 assertThat(peer.get("/id").status()).isEqualTo(401);
             }
-            Path backup = folder.resolve("pins.jsonl");
-            a.ctl("--token", admin.token(), "state", "export", "--file", backup.toString())
+            backup = folder.resolve("pins.jsonl");
+            writer.ctl("--token", admin.token(), "state", "export", "--file", backup.toString())
                     .expectSuccess();
+        }
 
-            admin.require(b, "DELETE", "/tokens/ci");
+        @AfterAll
+        void stop() throws Exception {
+            peers.close();
+            links.close();
+            if (disk.isPresent()) {
+                disk.get().close();
+            }
+        }
+
+        @Test
+        @Order(1)
+        void aRevocationReachesConnectedPeersAndAPartitionedOneWhenItReturns() throws Exception {
+            TestPeer connected = peers.besides(writer, cutOff);
+            admin.require(connected, "DELETE", "/tokens/ci");
             peers.all().forEach(peer -> ci.awaitAnswer(peer, REVOKED, Duration.ofSeconds(10)));
 
-            RaftPeers.cutOff(links, c);
-            admin.require(a, "DELETE", "/users/alice");
-            laptop.awaitAnswer(b, REVOKED, LIMIT);
-            assertThat(laptop.send(c, "GET", "/whoami").status())
+            admin.require(writer, "POST", "/users/carol");
+            TokenClient carol = admin.create(writer, "carol", "own", "desk");
+            admin.require(writer, "POST", "/quotas/carol?pins=1");
+            awaitQuota(carol, "\"max_pins\":1");
+
+            RaftPeers.cutOff(links, cutOff);
+            admin.require(writer, "DELETE", "/users/alice");
+            laptop.awaitAnswer(connected, REVOKED, LIMIT);
+            assertThat(laptop.send(cutOff, "GET", "/whoami").status())
                     .as("the partitioned peer cannot know")
                     .isEqualTo(200);
             List<TokenClient> revoked = new ArrayList<>(List.of(ci, laptop));
             if (raft) {
-                assertThat(admin.send(c, "DELETE", "/users/bob").status())
+                assertThat(admin.send(cutOff, "DELETE", "/users/bob").status())
                         .as("a write without a quorum")
                         .isGreaterThanOrEqualTo(500);
+                healWhileBothSidesAskForTheLastPinOfAQuota(carol);
             } else {
-                revoked.add(admin.create(c, "alice", "admin", "late"));
+                revoked.add(admin.create(cutOff, "alice", "admin", "late"));
+                links.allow((from, to) -> true);
             }
-            links.allow((from, to) -> true);
             peers.all().forEach(peer -> revoked.forEach(client -> client.awaitAnswer(peer, REVOKED, LIMIT)));
 
-            a.ctl("--token", admin.token(), "state", "import", "--with-records", backup.toString())
+            writer.ctl("--token", admin.token(), "state", "import", "--with-records", backup.toString())
                     .expectSuccess();
-            revoked.forEach(client -> assertRevoked(client, a));
-            peers.all().forEach(TestPeer::stop);
-            if (raft) {
-                a.changeConfiguration(json -> json.putObject("consensus").putObject("raft"));
-            }
-            a.service("state", "cleanup", "-f").expectSuccess();
-            a.service("state", "import", "-f", backup.toString()).expectSuccess();
-            a.start();
-            admin.awaitAnswer(a, "token admin", LIMIT);
-            assertRevoked(ci, a);
-            assertRevoked(laptop, a);
+            revoked.forEach(client -> assertRevoked(client, writer));
         }
-    }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"crdt", "raft"})
-    void aPeerThatCannotStoreARevocationStillRefusesTheToken(String consensus) throws Exception {
-        Optional<SmallDisk> mounted = SmallDisk.mount(Files.createDirectory(folder.resolve("disk")), 120);
-        assumeTrue(mounted.isPresent());
-        boolean raft = consensus.equals("raft");
-        try (SmallDisk disk = mounted.get();
-                RaftPeers peers = raft
-                        ? RaftPeers.of(3, folder, RaftPeers::impatient)
-                        : new RaftPeers(TestCluster.of(2, folder, json -> {}).peers())) {
-            TestPeer healthy = peers.all().get(0);
-            TestPeer full = peers.all().get(1);
-            full.changeConfiguration(json -> json.putObject("datastore")
-                    .putObject("rocksdb")
-                    .put("folder", disk.folder().toString()));
-            peers.start();
-            TokenClient admin = firstAdministrator(healthy);
-            admin.require(healthy, "POST", "/users/alice");
-            TokenClient ci = admin.create(healthy, "admin", "add", "ci");
-            TokenClient laptop = admin.create(healthy, "alice", "own", "laptop");
-            ci.awaitAnswer(full, "token ci", LIMIT);
-            laptop.awaitAnswer(full, "token laptop", LIMIT);
-            Path filler = disk.fill();
+        /** The minority gets nothing, even if its request is still waiting when the partition ends. */
+        private void healWhileBothSidesAskForTheLastPinOfAQuota(TokenClient carol) throws Exception {
+            String minority = RaftPeers.cid("minority");
+            HttpRequest request = TeamPeer.request(carol.token(), cutOff.apiPort(), "/pins/" + minority)
+                    .POST(HttpRequest.BodyPublishers.noBody())
+                    .build();
+            CompletableFuture<HttpResponse<Void>> isolated =
+                    RunningNode.CLIENT.sendAsync(request, HttpResponse.BodyHandlers.discarding());
+            carol.require(writer, "POST", "/pins/" + RaftPeers.cid("majority"));
+            links.allow((from, to) -> true);
+
+            assertThat(isolated.get().statusCode()).isNotEqualTo(200);
+            awaitQuota(carol, "\"pins\":1,");
+            assertThat(admin.send(writer, "GET", "/allocations/" + minority).status())
+                    .isEqualTo(404);
+        }
+
+        private void awaitQuota(TokenClient carol, String text) {
+            Await.until(
+                    "the quota has " + text,
+                    LIMIT,
+                    () -> {
+                        String quota = carol.require(cutOff, "GET", "/quotas/carol");
+                        return quota.contains(text) ? "" : "it is " + quota;
+                    },
+                    cutOff::log);
+        }
+
+        @Test
+        @Order(2)
+        void aPeerThatCannotStoreARevocationStillRefusesTheToken() throws Exception {
+            assumeTrue(disk.isPresent());
+            admin.require(healthy, "POST", "/users/dora");
+            TokenClient job = admin.create(healthy, "admin", "add", "job");
+            TokenClient phone = admin.create(healthy, "dora", "own", "phone");
+            job.awaitAnswer(full, "token job", LIMIT);
+            phone.awaitAnswer(full, "token phone", LIMIT);
+
+            Path filler = disk.orElseThrow().fill();
             // The datastore looks at its disk once per mebibyte that is written.
             byte[] content = new byte[4 << 20];
             new Random(1).nextBytes(content);
@@ -136,23 +218,39 @@ class RevocationTest {
                             .out())
                     .contains("disk full");
 
-            admin.require(healthy, "DELETE", "/tokens/ci");
-            admin.require(healthy, "DELETE", "/users/alice");
-
-            assertRevoked(ci, full);
-            assertRevoked(laptop, full);
+            admin.require(healthy, "DELETE", "/tokens/job");
+            admin.require(healthy, "DELETE", "/users/dora");
+            assertRevoked(job, full);
+            assertRevoked(phone, full);
             assertThat(admin.require(full, "GET", "/users"))
                     .as("the records of the full peer")
-                    .contains("alice");
+                    .contains("dora");
+
             Files.delete(filler);
             Await.until(
                     "the removal of the user is stored",
                     LIMIT,
                     () -> {
                         String users = admin.require(full, "GET", "/users");
-                        return users.contains("alice") ? users : "";
+                        return users.contains("dora") ? users : "";
                     },
                     full::log);
+        }
+
+        @Test
+        @Order(3)
+        void anOldBackupThatIsImportedOfflineUndoesNoRevocation() {
+            peers.all().forEach(TestPeer::stop);
+            if (raft) {
+                healthy.changeConfiguration(json -> json.putObject("consensus").putObject("raft"));
+            }
+            healthy.service("state", "cleanup", "-f").expectSuccess();
+            healthy.service("state", "import", "-f", backup.toString()).expectSuccess();
+            healthy.start();
+
+            admin.awaitAnswer(healthy, "token admin", LIMIT);
+            assertRevoked(ci, healthy);
+            assertRevoked(laptop, healthy);
         }
     }
 

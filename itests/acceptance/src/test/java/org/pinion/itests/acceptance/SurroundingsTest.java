@@ -198,8 +198,8 @@ class SurroundingsTest {
         Path file = peer.folder().resolve("pinion/karaf/data/log/pinion.log");
         assertThat(Files.readAllLines(file).stream().filter(line -> line.contains("?number=")))
                 .hasSize(300)
-                .allMatch(line -> line.matches(time
-                        + "INFO\torg\\.pinion\\.api\\.restapilog\tpinion-api-server-restapi-\\d+\t" + request));
+                .allMatch(line -> line.matches(
+                        time + "INFO\torg\\.pinion\\.api\\.restapilog\tpinion-api-server-restapi-\\d+\t" + request));
     }
 
     @Test
@@ -208,10 +208,8 @@ class SurroundingsTest {
         TestPeer peer = jsonLogging;
         peer.get("/id");
         assertThat(peer.log()).contains("IPFS Cluster is READY").doesNotContain("GET /id");
-        assertThat(peer.service("shell", "-c", "log:display").expectSuccess())
-                .contains("IPFS Cluster is READY");
-        peer.service("shell", "-c", "log:set INFO org.pinion.api.restapilog")
-                .expectSuccess();
+        assertThat(peer.service("shell", "-c", "log:display").expectSuccess()).contains("IPFS Cluster is READY");
+        peer.service("shell", "-c", "log:set INFO org.pinion.api.restapilog").expectSuccess();
         Await.until(
                 "requests are logged",
                 Duration.ofSeconds(10),

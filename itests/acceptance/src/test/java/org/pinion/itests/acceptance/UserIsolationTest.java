@@ -108,7 +108,8 @@ class UserIsolationTest {
     void aSecondAddWithAnExpiryDoesNotEndTheFirstUsersPin() throws Exception {
         String cid = add(alice, "name=forever", "bytes of two users");
 
-        HttpResponse<String> second = upload(bob, rest, "/add?merge=true&name=brief&expire-in=1h", "bytes of two users");
+        HttpResponse<String> second =
+                upload(bob, rest, "/add?merge=true&name=brief&expire-in=1h", "bytes of two users");
 
         assertThat(second.headers().firstValue("X-Pinion-Already-Pinned")).isEmpty();
         assertThat(second.body()).contains(cid).doesNotContain("already");

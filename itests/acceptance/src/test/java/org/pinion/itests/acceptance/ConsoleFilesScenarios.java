@@ -15,7 +15,6 @@ package org.pinion.itests.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -36,7 +35,6 @@ import javax.sound.sampled.AudioFormat;
 import javax.sound.sampled.AudioInputStream;
 import javax.sound.sampled.AudioSystem;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,11 +45,12 @@ import org.openqa.selenium.WebElement;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** The console's pin list and file browser, in a real browser, on a peer without credentials and on one with them. */
-@Extended
-class ConsoleFilesTest {
+/**
+ * The console's pin list and file browser, in a real browser, on a peer without credentials and on one with them. These cases run
+ * on the cluster of {@link ConsoleTest}, as a nested class of it.
+ */
+abstract class ConsoleFilesScenarios {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String PASSWORD = "s3same";
     private static final String ODD_NAME = "ü & 100% #1?.txt";
     private static final String PAGE = "<h1>page</h1><script>document.title = 'ran'</script>";
     private static final int MANY_FILES = 130;
@@ -81,26 +80,20 @@ class ConsoleFilesTest {
     private static TestPeer guarded;
     private static String album;
 
-    @BeforeAll
-    static void start() throws Exception {
-        assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
-        cluster = TestCluster.of(2, folder, json -> {
-            ((ObjectNode) json.get("api")).putObject("webui").put("change_settings", "anyone");
-            json.withObject("/maintenance/trash").put("retention", "1h");
-            json.withObject("/ipfs_connector/embedded").put("pin_timeout", "1s");
-        });
+    /** A browser of their own has no password and no session of earlier cases. */
+    static void start(TestCluster running) throws Exception {
+        cluster = running;
         open = cluster.peer(0);
         guarded = cluster.peer(1);
-        guarded.changeConfiguration(
-                json -> json.withObject("/api/restapi/basic_auth_credentials").put("me", PASSWORD));
-        cluster.peers().forEach(TestPeer::startWithoutWaiting);
+        ChangedSettings.apply(open, "api.webui.gateway_url", "null");
+        cluster.peers().forEach(peer -> ChangedSettings.apply(peer, "maintenance.trash.retention", "1h"));
         browser = new Browser(folder);
         Path files = writeAlbum();
         cluster.awaitAllPeersSeenBy(open);
         album = open.ctl("add", "-r", "--cid-version=1", "--quieter", "--name=album", files.toString())
                 .expectSuccess()
                 .strip();
-        cluster.awaitStatus(open, album, "pinned", 2);
+        cluster.awaitStatus(open, album, "pinned", 3);
     }
 
     private static Path writeAlbum() throws Exception {
@@ -135,9 +128,6 @@ class ConsoleFilesTest {
         if (browser != null) {
             browser.close();
         }
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     @Test
@@ -158,7 +148,7 @@ class ConsoleFilesTest {
         browser.show("pins?find=" + album.substring(0, 20));
         awaitNames("album");
         browser.awaitText(".pins td.size", "kB");
-        browser.awaitText(".pins td.state", "2 of 2");
+        browser.awaitText(".pins td.state", "3 of 3");
         browser.show("pins?sort=-size");
         browser.awaitText("th[aria-sort=descending]", "Size");
         browser.awaitText(".pins tbody:first-of-type tr:first-child", "album");
@@ -169,7 +159,7 @@ class ConsoleFilesTest {
         String first = pin("first", "name=batch+1&meta-own=1");
         String second = pin("second", "name=batch+2&meta-old=x");
         String third = pin("third", "name=batch+3");
-        cluster.awaitStatus(open, first, "pinned", 2);
+        cluster.awaitStatus(open, first, "pinned", 3);
         browser.open(open.apiPort(), "pins?find=batch&sort=name");
 
         select("batch 1", "batch 2");
@@ -209,7 +199,7 @@ class ConsoleFilesTest {
         open.post("/pins/" + missing + "?name=nobody+has+it");
         browser.awaitText("table.pins", "nobody has it");
 
-        cluster.awaitStatus(open, missing, "pin_error", 2);
+        cluster.awaitStatus(open, missing, "pin_error", 3);
         browser.open(open.apiPort(), "pins/" + missing);
         browser.awaitText(".browser", "No peer has a complete copy");
         for (int width : List.of(500, 1360)) {
@@ -257,7 +247,7 @@ class ConsoleFilesTest {
         browser.open((signsIn ? guarded : open).apiPort(), "pins/" + album);
         if (signsIn) {
             browser.find("[name=name]").sendKeys("me");
-            browser.find("[name=password]").sendKeys(PASSWORD, Keys.ENTER);
+            browser.find("[name=password]").sendKeys(ConsoleTest.PASSWORD, Keys.ENTER);
         }
         browser.find(".entries");
         browser.complaints();
