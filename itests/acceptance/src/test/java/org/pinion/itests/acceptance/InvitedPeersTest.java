@@ -28,7 +28,7 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Peers that join with {@code init --join} and a plain {@code daemon}. {@link JoiningTest} does it under Raft. */
+/** Peers that join with {@code init --join} and a plain {@code daemon}. */
 @Extended
 class InvitedPeersTest {
     private static final String FIRST = "bafkqaaib";
@@ -117,5 +117,27 @@ class InvitedPeersTest {
         awaitPin(b, SECOND);
 
         assertThat(b.ctl("peers", "distrust", invited).expectSuccess()).contains("no longer trusted");
+    }
+
+    @Test
+    void aRaftPeerJoinsAtItsFirstStartAndThenKeepsItsLog() throws Exception {
+        a.service("init", "--consensus", "raft", "--ipfs", "embedded").expectSuccess();
+        a.configure(json -> {}).start();
+        pin(a, FIRST);
+        String invitation = invite(a);
+        b.service("init", "--join", invitation).expectSuccess();
+        b.configure(json -> {}).start();
+        assertThat(c.service("init", "--join", invitation).err()).contains("already used");
+        assertThat(c.folder()).doesNotExist();
+        c.service("init", "--join", invite(b)).expectSuccess();
+        c.configure(json -> {}).start();
+        awaitPin(c, FIRST);
+
+        c.stop();
+        assertThat(c.folder().resolve("pinion/join")).doesNotExist();
+        a.stop();
+        c.start();
+        pin(c, SECOND);
+        awaitPin(b, SECOND);
     }
 }

@@ -24,6 +24,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
@@ -95,91 +97,43 @@ class JoiningTest {
         assertWrites(b, c, "bafkqaaid");
     }
 
-    @Test
-    void anInvitedPeerAndAFounderWithANewDiskAreClosedUntilTheyReachAMember() throws Exception {
-        TestPeer founder = found("crdt");
-        TestPeer invited = join("invited", invite(founder));
-        TokenClient ada = assertClosedUntilTheFounderIsBack(founder, invited);
-
-        founder.kill();
-        assertClosedWithANewDisk(founder);
-
-        founder.kill();
-        assertThat(founder.start("--bootstrap", invited.clusterAddress())
-                        .get("/id")
-                        .status())
-                .isEqualTo(401);
-        ada.require(founder, "GET", "/id");
-    }
-
-    @Test
-    void anInvitedRaftPeerIsClosedUntilItJoinsAndThenKeepsItsLog() throws Exception {
-        TestPeer founder = found("raft");
-        assertWrites(founder, founder, "bafkqaaib");
-        String invitation = invite(founder);
-        TestPeer second = join("second", invitation);
-        TestPeer refused = peer("refused");
-        assertThat(refused.service("init", "--join", invitation).err()).contains("already used");
-        assertThat(refused.folder()).doesNotExist();
-        TokenClient ada = assertClosedUntilTheFounderIsBack(founder, second);
-
-        TestPeer third = join("third", invite(second.with("CLUSTER_TOKEN", ada.token())));
-        third.with("CLUSTER_TOKEN", ada.token()).start();
-        await(third, "/allocations/bafkqaaib", "replication_factor_min");
-        third.stop();
-        assertThat(third.folder().resolve("pinion/join")).doesNotExist();
-        founder.stop();
-        // Without the founder there is a quorum only if the third peer has kept its log.
-        third.start();
-        assertWrites(third, second, "bafkqaaic");
-
-        // A leader would find the founder and fill its disk, so the others must have no quorum.
-        third.kill();
-        assertClosedWithANewDisk(founder);
-    }
-
-    private TestPeer found(String consensus) {
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
+    void anInvitedPeerAndAFounderWithANewDiskAreClosedUntilTheyReachAMember(String consensus) throws Exception {
         TestPeer founder = peer("founder");
         founder.service("init", "--ipfs", "embedded", "--consensus", consensus).expectSuccess();
-        return founder.configure(json -> {}).start();
-    }
-
-    /** Waits first, because the bundle starts after the peer is ready. */
-    private static String invite(TestPeer member) {
-        Await.until(
-                "invitations are served",
-                LIMIT,
-                () -> member.get("/invitations").status() < 300 ? "" : "not yet",
-                member::log);
-        return member.ctl("peers", "invite").expectSuccess().strip();
-    }
-
-    private TestPeer join(String name, String invitation) {
-        TestPeer invited = peer(name);
-        invited.service("init", "--join", invitation).expectSuccess();
-        return invited.configure(json -> {});
-    }
-
-    /** Creates a user whom the invited peer cannot know before it has joined, and returns that user's client. */
-    private TokenClient assertClosedUntilTheFounderIsBack(TestPeer founder, TestPeer invited) throws Exception {
+        founder.configure(json -> {}).start();
+        TestPeer invited = peer("invited");
+        invited.service(
+                        "init",
+                        "--join",
+                        founder.ctl("peers", "invite").expectSuccess().strip())
+                .expectSuccess();
         founder.post("/users/ada");
         TokenClient ada = new TokenClient("").create(founder, "ada", "admin", "laptop");
         founder.stop();
 
-        assertClosed(invited.startWithoutWaiting(), ALONE);
+        assertClosed(invited.configure(json -> {}).startWithoutWaiting(), ALONE);
         founder.start();
         assertThat(invited.awaitReady().get("/id").status()).isEqualTo(401);
         ada.require(invited, "GET", "/id");
-        return ada;
-    }
 
-    private void assertClosedWithANewDisk(TestPeer stopped) throws Exception {
-        Path lost = Files.move(stopped.folder(), folder.resolve("lost"));
+        founder.kill();
+        Path lost = Files.move(founder.folder(), folder.resolve("lost"));
         for (String file : List.of("service.json", "identity.json")) {
             Files.copy(
                     lost.resolve(file),
-                    Files.createDirectories(stopped.folder()).resolve(file));
+                    Files.createDirectories(founder.folder()).resolve(file));
         }
-        assertClosed(stopped.startWithoutWaiting(), ALONE);
+        assertClosed(founder.startWithoutWaiting(), ALONE);
+        // Two Raft members have no quorum without one of them.
+        if (consensus.equals("crdt")) {
+            founder.kill();
+            assertThat(founder.start("--bootstrap", invited.clusterAddress())
+                            .get("/id")
+                            .status())
+                    .isEqualTo(401);
+            ada.require(founder, "GET", "/id");
+        }
     }
 }
