@@ -942,6 +942,8 @@
           <configuration>
             <argLine>-Xmx${pinion.test.heap} ${pinion.test.jvm} ${pinion.test.marker}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Classes share JVMs and peers, so their order must not depend on the file system. -->
+            <runOrder>alphabetical</runOrder>
             <properties>
               <configurationParameters>
                 jqwik.database = ${project.build.directory}/jqwik-database

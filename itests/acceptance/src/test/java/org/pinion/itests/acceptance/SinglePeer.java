@@ -19,12 +19,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.Folders;
+import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -35,7 +33,7 @@ import org.pinion.itests.testkit.TestPeer;
  * <p>A test never stops the peer, and removes the cluster records that it adds, such as users and webhooks. Not thread-safe.
  */
 final class SinglePeer implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path folder = newFolder();
@@ -87,12 +85,12 @@ final class SinglePeer implements AutoCloseable {
 
     /** Returns the running peer without pins or garbage, and configured as {@link TestPeer#init} does with this change. */
     TestPeer reset(Consumer<ObjectNode> change) {
-        load(plain.deepCopy());
-        Await.until("the pins and blocks of earlier tests are removed", LIMIT, this::removeContent, peer::log);
+        PeerReset.loadConfiguration(peer, plain);
+        PeerReset.removeContent(List.of(peer));
         ObjectNode changed = plain.deepCopy();
         change.accept(changed);
         if (!changed.equals(plain)) {
-            load(changed);
+            PeerReset.loadConfiguration(peer, changed);
         }
         return peer;
     }
@@ -115,34 +113,10 @@ final class SinglePeer implements AutoCloseable {
         return bootstrapAddress;
     }
 
-    private void load(ObjectNode configuration) {
-        peer.changeConfiguration(json -> json.removeAll().setAll(configuration));
-        peer.service("shell", "-c", "cluster:config-reload --discard").expectSuccess();
-        peer.awaitReady();
-    }
-
-    /** Returns what is left. */
-    private String removeContent() throws IOException, InterruptedException {
-        String pins = peer.get("/allocations").body();
-        for (String pin : pins.lines().toList()) {
-            peer.delete("/pins/" + JSON.readTree(pin).path("cid").asText());
-        }
-        String left = pins + peer.get("/pins?local=true").body();
-        if (!left.isEmpty()) {
-            return left;
-        }
-        Rest.Answer collected = peer.post("/ipfs/gc");
-        return collected.status() == 200 ? "" : collected.toString();
-    }
-
     /** Ends the peer and deletes its folder. JUnit calls this at the end of the run. */
     @Override
     public void close() throws IOException {
         peer.close();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Folders.delete(folder);
     }
 }

@@ -15,10 +15,6 @@ package org.pinion.itests.acceptance;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Rest;
@@ -26,18 +22,9 @@ import org.pinion.itests.testkit.TestPeer;
 
 /** Calls the REST API with a bearer token; with an empty one, without credentials. */
 record TokenClient(String token) {
-    private static final HttpClient CLIENT =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     Rest.Answer send(TestPeer peer, String method, String path) throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + peer.apiPort() + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofSeconds(60));
-        if (!token.isEmpty()) {
-            request.header("Authorization", "Bearer " + token);
-        }
-        HttpResponse<String> response = CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        return new Rest.Answer(response.statusCode(), response.body());
+        return Rest.send(method, peer.apiPort(), path, token);
     }
 
     /** Sends a request that must succeed, and returns the body. {@link Await} tries again after a failure. */

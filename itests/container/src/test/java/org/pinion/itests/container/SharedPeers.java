@@ -20,13 +20,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Folders;
+import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
@@ -45,7 +45,7 @@ final class SharedPeers implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private final Map<TestPeer, String> firstConfigurations = new LinkedHashMap<>();
+    private final Map<TestPeer, ObjectNode> firstConfigurations = new LinkedHashMap<>();
     private final List<Path> folders = new ArrayList<>();
     private final int gatewayPortOfSingle = TestPeer.freePort();
     private @Nullable TestCluster pair;
@@ -85,7 +85,7 @@ final class SharedPeers implements AutoCloseable {
                     .initUnhurried(TestCluster.SECRET, json -> {})
                     .with("CLUSTER_GATEWAY_HTTPLISTENMULTIADDRESS", TeamPeer.address(gatewayPortOfSingle));
             remember(peer);
-            awaitShell(peer.start(), "cluster:version");
+            awaitShell(peer.start());
             single = peer;
         }
         return single;
@@ -106,35 +106,26 @@ final class SharedPeers implements AutoCloseable {
     }
 
     private void remember(TestPeer peer) {
-        try {
-            firstConfigurations.put(peer, Files.readString(peer.folder().resolve("service.json")));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        firstConfigurations.put(peer, peer.configuration());
     }
 
     /** Restores the settings. If that fails, all peers are ended, so that the following classes get working ones. */
-    void reset() throws IOException {
+    void reset() {
         try {
-            for (Map.Entry<TestPeer, String> first : firstConfigurations.entrySet()) {
-                TestPeer peer = first.getKey();
-                Files.writeString(peer.folder().resolve("service.json"), first.getValue());
-                awaitShell(peer.awaitReady(), "cluster:config-reload --discard");
-                peer.awaitReady();
-            }
+            firstConfigurations.forEach((peer, first) -> PeerReset.loadConfiguration(peer.awaitReady(), first));
         } catch (AssertionError e) {
             endPeers();
             throw e;
         }
     }
 
-    /** Repeats a line until it succeeds: the shell starts last, and shells that were just closed may still count as open. */
-    private static void awaitShell(TestPeer peer, String line) {
+    /** The shell starts after the peer is ready. */
+    private static void awaitShell(TestPeer peer) {
         Await.until(
-                "the shell runs " + line,
+                "the shell runs",
                 LIMIT,
                 () -> {
-                    Program.Result result = peer.service("shell", "-c", line);
+                    Program.Result result = peer.service("shell", "-c", "cluster:version");
                     return result.exitCode() == 0 ? "" : result.toString();
                 },
                 peer::log);
@@ -162,11 +153,7 @@ final class SharedPeers implements AutoCloseable {
     public void close() throws IOException {
         endPeers();
         for (Path folder : folders) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            Folders.delete(folder);
         }
     }
 }

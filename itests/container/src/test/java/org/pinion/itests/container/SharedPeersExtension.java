@@ -13,7 +13,6 @@
  */
 package org.pinion.itests.container;
 
-import java.io.IOException;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -32,7 +31,7 @@ final class SharedPeersExtension implements ParameterResolver, AfterAllCallback 
     }
 
     @Override
-    public void afterAll(ExtensionContext context) throws IOException {
+    public void afterAll(ExtensionContext context) {
         peers(context).reset();
     }
 

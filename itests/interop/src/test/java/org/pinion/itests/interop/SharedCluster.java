@@ -19,16 +19,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Folders;
 import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
@@ -54,11 +53,7 @@ final class SharedCluster implements BeforeAllCallback, BeforeEachCallback, Afte
         @Override
         public void close() throws IOException {
             cluster.close();
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
-            }
+            Folders.delete(folder);
         }
     }
 

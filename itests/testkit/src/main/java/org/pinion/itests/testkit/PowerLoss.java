@@ -79,6 +79,12 @@ public final class PowerLoss {
                 "POWER_LOSS_RECORDS", records.toString());
     }
 
+    /** Makes durable what the test itself has written into the watched folder. */
+    public void syncAll() {
+        Program.script(Program.LIMIT, environment(), root, "find . -exec sync {} +")
+                .expectSuccess();
+    }
+
     /** Replaces the watched folder by what was durable. The program must have been killed. */
     public void cutBack() throws IOException {
         String inode = Files.getAttribute(root, "unix:ino").toString();

@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -147,7 +146,7 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     /** Starts a node that is not registered as an extension; the test must {@link #stop} it. */
     public void start() throws IOException, ReflectiveOperationException {
         Path folder = Files.createTempDirectory("pinion-node");
-        opened.push(() -> deleteTree(folder));
+        opened.push(() -> Folders.delete(folder));
         Executors executors = load(Executors.class);
         opened.push((AutoCloseable) executors);
         OpenDatastore store = load(DatastoreFactory.class).open(folder.resolve("data"), Map.of());
@@ -197,14 +196,6 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     public void stop() throws Exception {
         while (!opened.isEmpty()) {
             opened.pop().close();
-        }
-    }
-
-    private static void deleteTree(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 

@@ -20,56 +20,85 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Set;
 
 /**
  * The clusters that the classes marked {@link UsesSharedCluster} share. Each is started on first use and runs until the end of the
  * test run. Its peers have an embedded IPFS node and all APIs, at the ports that {@link TestPeer#port} returns.
  *
- * <p>A cluster keeps what earlier classes left in it. So a test uses names, users and content of its own, and expects nothing about
- * the whole pin set. It undoes what would affect others, such as settings, rules, drains and installed bundles, and never stops a
- * peer. Not thread-safe.
+ * <p>A class gets a cluster with all peers running, their first settings, and no names, pins or blocks. So a test may change settings
+ * and stop peers, although each stop costs a start. It undoes what the reset does not, such as policies, rules, drains and installed
+ * bundles, and gives its users names of their own. Not thread-safe.
  */
 public final class SharedClusters implements AutoCloseable {
     /** The administrator's token in {@link #withUsers()}. */
     public static final String ADMIN_TOKEN = "5ec2e7ad".repeat(8);
 
     private enum Kind {
-        CRDT,
-        RAFT,
-        WITH_USERS
+        CRDT(3),
+        RAFT(3),
+        WITH_USERS(2);
+
+        private final int peers;
+
+        Kind(int peers) {
+            this.peers = peers;
+        }
     }
 
-    private static final int PEERS = 3;
-
     private final Map<Kind, TestCluster> running = new EnumMap<>(Kind.class);
-    private final Map<TestPeer, ProcessHandle> daemons = new HashMap<>();
+    private final Set<Kind> usedByThisClass = EnumSet.noneOf(Kind.class);
+    private final Map<TestPeer, ObjectNode> firstConfigurations = new HashMap<>();
     private final List<Path> folders = new ArrayList<>();
 
     SharedClusters() {}
 
     /** Three CRDT peers without authentication. A test must not create a token here, which would switch it on. */
     public TestCluster crdt() {
-        return running.computeIfAbsent(Kind.CRDT, this::start);
+        return get(Kind.CRDT);
     }
 
     /** Three Raft peers that require a token. The commands and requests of their {@link TestPeer}s send {@link #ADMIN_TOKEN}. */
     public TestCluster raft() {
-        return running.computeIfAbsent(Kind.RAFT, this::start);
+        return get(Kind.RAFT);
     }
 
-    /** Three CRDT peers that require a token. The commands and requests of their {@link TestPeer}s send {@link #ADMIN_TOKEN}. */
+    /** Two CRDT peers that require a token. The commands and requests of their {@link TestPeer}s send {@link #ADMIN_TOKEN}. */
     public TestCluster withUsers() {
-        return running.computeIfAbsent(Kind.WITH_USERS, this::start);
+        return get(Kind.WITH_USERS);
     }
 
-    private TestCluster start(Kind kind) {
-        TestCluster cluster = TestCluster.of(PEERS, newFolder(), TestPeer::serveAllApis);
+    private TestCluster get(Kind kind) {
+        TestCluster used = running.get(kind);
+        if (used != null && usedByThisClass.contains(kind)) {
+            return used;
+        }
+        TestCluster cluster = used == null ? create(kind) : used;
+        try {
+            if (used == null) {
+                cluster.start();
+            } else {
+                reset(cluster);
+            }
+        } catch (RuntimeException | AssertionError e) {
+            // The following classes get a new cluster.
+            running.remove(kind);
+            cluster.close();
+            throw e;
+        }
+        running.put(kind, cluster);
+        usedByThisClass.add(kind);
+        return cluster;
+    }
+
+    private TestCluster create(Kind kind) {
+        TestCluster cluster = TestCluster.of(kind.peers, newFolder(), TestPeer::serveAllApis);
         for (TestPeer peer : cluster.peers()) {
             if (kind == Kind.RAFT) {
                 peer.changeConfiguration(json -> useRaft(json, cluster.peers()));
@@ -77,16 +106,19 @@ public final class SharedClusters implements AutoCloseable {
             if (kind != Kind.CRDT) {
                 peer.with("CLUSTER_USERS_INITIALTOKEN", ADMIN_TOKEN).with("CLUSTER_TOKEN", ADMIN_TOKEN);
             }
+            firstConfigurations.put(peer, peer.configuration());
         }
-        try {
-            cluster.start();
-        } catch (RuntimeException | AssertionError e) {
-            cluster.close();
-            throw e;
-        }
-        cluster.peers()
-                .forEach(peer -> daemons.put(peer, ProcessHandle.of(peer.pid()).orElseThrow()));
         return cluster;
+    }
+
+    private void reset(TestCluster cluster) {
+        List<TestPeer> peers = cluster.peers();
+        peers.stream().filter(peer -> !peer.isRunning()).forEach(TestPeer::startWithoutWaiting);
+        for (TestPeer peer : peers) {
+            PeerReset.loadConfiguration(peer.awaitReady(), Objects.requireNonNull(firstConfigurations.get(peer)));
+        }
+        peers.forEach(cluster::awaitAllPeersSeenBy);
+        PeerReset.removeContent(peers);
     }
 
     private static void useRaft(ObjectNode json, List<TestPeer> members) {
@@ -105,19 +137,9 @@ public final class SharedClusters implements AutoCloseable {
         }
     }
 
-    /** Fails if a daemon has ended. Its cluster is then discarded, so that the following classes get a new one. */
-    void assertUndisturbed() {
-        for (TestCluster cluster : running.values()) {
-            for (TestPeer peer : cluster.peers()) {
-                ProcessHandle daemon = daemons.get(peer);
-                if (daemon == null || !daemon.isAlive()) {
-                    running.values().remove(cluster);
-                    cluster.close();
-                    throw new AssertionError("the shared peer " + peer.name() + " has ended; a test that stops"
-                            + " peers needs its own\n" + peer.log());
-                }
-            }
-        }
+    /** Marks the end of a test class. The clusters are reset when the next one asks for them. */
+    void release() {
+        usedByThisClass.clear();
     }
 
     /** Ends all peers and deletes their folders. JUnit calls this at the end of the run. */
@@ -125,11 +147,7 @@ public final class SharedClusters implements AutoCloseable {
     public void close() throws IOException {
         running.values().forEach(TestCluster::close);
         for (Path folder : folders) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            Folders.delete(folder);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Keeps the {@link SharedClusters} for the whole test run, and fails a class that has stopped or restarted one of their peers. */
+/** Keeps the {@link SharedClusters} for the whole test run, and tells them when a class has ended. */
 final class SharedClustersExtension implements ParameterResolver, AfterAllCallback {
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -32,7 +32,7 @@ final class SharedClustersExtension implements ParameterResolver, AfterAllCallba
 
     @Override
     public void afterAll(ExtensionContext context) {
-        clusters(context).assertUndisturbed();
+        clusters(context).release();
     }
 
     private static SharedClusters clusters(ExtensionContext context) {

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** One cluster peer: a folder of its own and, while it runs, one daemon process. Not for several threads. */
 public final class TestPeer implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(3);
+    private static final Duration RELOAD = Duration.ofSeconds(60);
     private static final Duration STOP = Duration.ofSeconds(30);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -135,17 +136,13 @@ public final class TestPeer implements AutoCloseable {
 
     /** Changes a configuration so that it also has the pinning service, the IPFS proxy, the Kubo RPC API and the gateway. */
     public static void serveAllApis(ObjectNode json) {
-        String node = loopback(freePort());
+        String node = TeamPeer.address(freePort());
         json.withObject("/api/kuborpc").put("listen_multiaddress", node);
         json.withObject("/api/ipfsproxy")
-                .put("listen_multiaddress", loopback(freePort()))
+                .put("listen_multiaddress", TeamPeer.address(freePort()))
                 .put("node_multiaddress", node);
-        json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", loopback(freePort()));
-        json.withObject("/api/gateway").put("http_listen_multiaddress", loopback(freePort()));
-    }
-
-    private static String loopback(int port) {
-        return "/ip4/127.0.0.1/tcp/" + port;
+        json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", TeamPeer.address(freePort()));
+        json.withObject("/api/gateway").put("http_listen_multiaddress", TeamPeer.address(freePort()));
     }
 
     /** Changes a configuration from CRDT to Raft. */
@@ -166,7 +163,23 @@ public final class TestPeer implements AutoCloseable {
         }
     }
 
-    ObjectNode configuration() {
+    /** Edits the service.json of the running peer, and waits until the peer has applied it. Changes by the shell are discarded. */
+    public void reconfigure(Consumer<ObjectNode> change) {
+        changeConfiguration(change);
+        // The shell starts last, and shells that were just closed may still count as open.
+        Await.until(
+                name + " reloads its configuration",
+                RELOAD,
+                () -> {
+                    Program.Result result = service("shell", "-c", "cluster:config-reload --discard");
+                    return result.exitCode() == 0 ? "" : result.toString();
+                },
+                this::log);
+        awaitReady();
+    }
+
+    /** A copy of service.json. */
+    public ObjectNode configuration() {
         try {
             return (ObjectNode) JSON.readTree(serviceJson());
         } catch (IOException failed) {
@@ -305,6 +318,12 @@ public final class TestPeer implements AutoCloseable {
         }
     }
 
+    /** Whether the daemon has been started and has not ended. */
+    public boolean isRunning() {
+        Process current = daemon;
+        return current != null && current.isAlive();
+    }
+
     /** The daemon's process id. */
     public long pid() {
         Process current = daemon;
@@ -425,7 +444,12 @@ public final class TestPeer implements AutoCloseable {
     }
 
     private Rest.Answer send(String method, String path) throws IOException, InterruptedException {
-        return Rest.send(method, apiPort, path, environment.getOrDefault("CLUSTER_TOKEN", ""));
+        return Rest.send(method, apiPort, path, token());
+    }
+
+    /** The token that {@link #with} has set as {@code CLUSTER_TOKEN}, or the empty string. */
+    public String token() {
+        return environment.getOrDefault("CLUSTER_TOKEN", "");
     }
 
     /** This peer's id. */
