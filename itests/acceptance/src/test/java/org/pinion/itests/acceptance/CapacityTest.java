@@ -18,23 +18,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
-/** Sizes, the high-water mark and the size limit, with real peers. */
+/** Sizes, the high-water mark and the size limit, with real peers.  */
+@Extended
+@UsesSharedCluster
 class CapacityTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
     Path folder;
+
+    private ContentCluster cluster;
+
+    @BeforeEach
+    void emptyThePeers(SharedClusters shared) {
+        cluster = ContentCluster.of(shared.withUsers(), folder);
+        cluster.removeContent();
+    }
 
     private String file(String name, int bytes) throws IOException {
         byte[] content = new byte[bytes];
@@ -49,60 +58,53 @@ class CapacityTest {
         return peer.ctl(words.toArray(String[]::new)).expectSuccess().strip();
     }
 
-    private static void awaitText(TestPeer peer, String path, String text) {
-        Await.until(
-                path + " has " + text,
-                LIMIT,
-                () -> {
-                    String body = peer.get(path).body();
-                    return body.contains(text) ? "" : "got " + body;
-                },
-                peer::log);
+    @Test
+    void everyPeerShowsSizesAndFillAndTheLimitsHold() throws Exception {
+        cluster.reconfigure(json -> {
+            json.withObject("/ipfs_connector/embedded").put("storage_max", "4MB");
+            json.withObject("/maintenance/sizes").put("max_pin_size", "2MB").put("high_water_percent", 50);
+        });
+        TestPeer holder = cluster.peer(0);
+        TestPeer other = cluster.peer(1);
+        cluster.awaitFreeSpace(holder, bytes -> bytes <= 4_000_000);
+        cluster.awaitFreeSpace(other, bytes -> bytes <= 4_000_000);
+
+        String cid = add(holder, file("one", 1_500_000), "--allocations", holder.id(), "--metadata", "owner=ada");
+
+        cluster.awaitText(other, "/allocations/" + cid + "?size=true", "\"size\":1500");
+        assertThat(other.get("/allocations/" + cid).body()).doesNotContain("\"size\"");
+        assertThat(other.ctl("pin", "ls", "--size").expectSuccess()).endsWith(" | Size: 1.5 MB\n");
+        assertThat(other.ctl("status", "--size", cid).expectSuccess()).contains(" | Size: 1.5 MB:\n");
+        assertThat(other.ctl("usage", "by", "owner").expectSuccess()).containsPattern("ada +1 +1.5 MB");
+
+        Program.Result tooLarge =
+                holder.ctl("add", "--allocations", other.id(), "--rmin", "1", "--rmax", "1", file("large", 2_500_000));
+        assertThat(tooLarge.exitCode()).isNotZero();
+        assertThat(tooLarge.out() + tooLarge.err()).contains("pin too large");
+
+        add(holder, file("two", 700_000), "--allocations", holder.id());
+        cluster.awaitText(other, "/usage", "\"bytes\":2200");
+        cluster.awaitText(other, "/usage", "\"available\":0");
+        cluster.awaitText(holder, "/id", "high-water mark of 50%");
+        assertThat(other.ctl("usage").expectSuccess()).containsPattern(holder.name() + " +\\w+ +2 +2.2 MB +0 +4.0 MB");
+
+        String everywhere = other.ctl("add", "-Q", file("everywhere", 100_000))
+                .expectSuccess()
+                .strip();
+        cluster.awaitText(holder, "/pins/" + everywhere + "?local=true", "above the high-water mark of 50%");
     }
 
     @Test
-    @Extended
-    void everyPeerShowsSizesAndFillAndTheLimitsHold() throws Exception {
-        try (TestCluster cluster = TestCluster.of(2, folder, json -> {
-                    json.withObject("/ipfs_connector/embedded").put("storage_max", "4MB");
-                    json.withObject("/maintenance/sizes")
-                            .put("max_pin_size", "2MB")
-                            .put("high_water_percent", 50);
-                })
-                .start()) {
-            TestPeer holder = cluster.peer(0);
-            TestPeer other = cluster.peer(1);
-            awaitText(holder, "/monitor/metrics/freespace", other.id());
-            String cid = add(holder, file("one", 1_500_000), "--allocations", holder.id(), "--metadata", "owner=ada");
+    void whatAFullPeerShouldGetIsTakenByTheNextOne() throws IOException {
+        TestPeer roomy = cluster.peer(0);
+        TestPeer full = cluster.peer(1);
+        full.reconfigure(json -> json.withObject("/ipfs_connector/embedded").put("storage_max", "1KB"));
+        cluster.awaitFreeSpace(full, bytes -> bytes <= 1_024);
+        String file = file("content.bin", 300_000);
 
-            awaitText(other, "/allocations/" + cid + "?size=true", "\"size\":1500");
-            assertThat(other.get("/allocations/" + cid).body()).doesNotContain("\"size\"");
-            assertThat(other.ctl("pin", "ls", "--size").expectSuccess()).endsWith(" | Size: 1.5 MB\n");
-            assertThat(other.ctl("status", "--size", cid).expectSuccess()).contains(" | Size: 1.5 MB:\n");
-            assertThat(other.ctl("usage", "by", "owner").expectSuccess()).containsPattern("ada +1 +1.5 MB");
+        add(roomy, file, "--allocations", full.id(), "--cid-version", "1");
+        add(roomy, file, "--allocations", full.id(), "--shard");
 
-            Program.Result tooLarge = holder.ctl(
-                    "add", "--allocations", other.id(), "--rmin", "1", "--rmax", "1", file("large", 2_500_000));
-            assertThat(tooLarge.exitCode()).isNotZero();
-            assertThat(tooLarge.out() + tooLarge.err()).contains("pin too large");
-
-            add(holder, file("two", 700_000), "--allocations", holder.id());
-            awaitText(other, "/usage", "\"bytes\":2200");
-            awaitText(other, "/usage", "\"available\":0");
-            awaitText(holder, "/id", "high-water mark of 50%");
-            assertThat(other.ctl("usage").expectSuccess())
-                    .containsPattern(holder.name() + " +\\w+ +2 +2.2 MB +0 +4.0 MB");
-
-            String everywhere = other.ctl("add", "-Q", file("everywhere", 100_000))
-                    .expectSuccess()
-                    .strip();
-            awaitText(holder, "/pins/" + everywhere + "?local=true", "above the high-water mark of 50%");
-
-            holder.kill();
-            other.stop();
-            other.start();
-            assertThat(other.ctlJson("pin", "ls", "--size", cid).path("size").asLong())
-                    .isGreaterThan(1_500_000);
-        }
+        assertThat(roomy.ctl("pin", "ls").expectSuccess()).contains(roomy.id()).doesNotContain(full.id());
     }
 }

@@ -16,7 +16,6 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,11 +39,14 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The console in a real browser, on a running cluster of three. */
 @Extended
+@UsesSharedCluster
 class ConsoleTest {
     private static final List<String> VIEWS =
             List.of("overview", "pins", "peers", "maintenance", "activity", "metrics", "system");
@@ -61,10 +63,13 @@ class ConsoleTest {
     private static TestPeer guarded;
 
     @BeforeAll
-    static void startClusterAndBrowser() throws Exception {
+    static void startBrowser(SharedClusters shared) throws Exception {
         assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
-        cluster = TestCluster.of(3, folder, json -> {
-            ((ObjectNode) json.get("api"))
+        cluster = shared.crdt();
+        ContentCluster.of(cluster, folder).reconfigure(json -> {
+            // Open APIs beside a REST API with a password would be a problem, and one case switches the gateway on.
+            json.withObject("/api")
+                    .remove(List.of("gateway", "ipfsproxy", "kuborpc", "pinsvcapi"))
                     .putObject("webui")
                     .put("change_settings", "anyone")
                     .put("gateway_url", "https://gateway.example/");
@@ -72,7 +77,6 @@ class ConsoleTest {
         });
         open = cluster.peer(0);
         guarded = cluster.peer(1);
-        cluster.start();
         String user =
                 "{\"key\":\"api.restapi.basic_auth_credentials\",\"value\":\"{\\\"me\\\":\\\"" + PASSWORD + "\\\"}\"}";
         assertThat(send(guarded, Map.of("Content-Type", "application/json"), user))
@@ -81,12 +85,9 @@ class ConsoleTest {
     }
 
     @AfterAll
-    static void endBoth() {
+    static void closeBrowser() {
         if (browser != null) {
             browser.close();
-        }
-        if (cluster != null) {
-            cluster.close();
         }
     }
 

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -35,9 +36,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -55,6 +58,8 @@ final class ContentCluster implements AutoCloseable {
     private final Consumer<ObjectNode> settings;
     private final List<TestPeer> peers = new CopyOnWriteArrayList<>();
     private final Map<TestPeer, Integer> rpcPorts = new ConcurrentHashMap<>();
+    private final ObjectNode created = JSON.createObjectNode();
+    private final Map<String, String> changedSettings = new LinkedHashMap<>();
 
     /** A file that was added. */
     record Content(String cid, byte[] bytes) {
@@ -78,6 +83,22 @@ final class ContentCluster implements AutoCloseable {
         }
     }
 
+    /** The peers of a shared cluster, which is neither closed nor joined through this view. */
+    static ContentCluster of(TestCluster running, Path folder) {
+        ContentCluster view = new ContentCluster(0, false, folder, json -> {});
+        for (TestPeer peer : running.peers()) {
+            view.peers.add(peer);
+            view.rpcPorts.put(peer, peer.port("kuborpc"));
+        }
+        return view;
+    }
+
+    /** Edits the service.json of every running peer, and waits until the peers can allocate to each other again. */
+    void reconfigure(Consumer<ObjectNode> change) {
+        peers.forEach(peer -> peer.reconfigure(change));
+        awaitHealthy();
+    }
+
     private TestPeer create() {
         String name = "peer" + rpcPorts.size();
         int rpc = TestPeer.freePort();
@@ -87,6 +108,7 @@ final class ContentCluster implements AutoCloseable {
             }
             json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
             settings.accept(json);
+            created.setAll(json.deepCopy());
         });
         rpcPorts.put(peer, rpc);
         return peer;
@@ -103,6 +125,7 @@ final class ContentCluster implements AutoCloseable {
         TestPeer peer = create();
         peer.knows(peers);
         peer.start("--bootstrap", peers.get(0).clusterAddress());
+        changedSettings.forEach((key, value) -> set(peer, key, value));
         peers.add(peer);
         awaitHealthy();
         return peer;
@@ -255,25 +278,29 @@ final class ContentCluster implements AutoCloseable {
         return JSON.readTree(peer.get("/scrub?peer=" + peer.id()).body());
     }
 
-    /** Unpins everything, and waits until every peer knows it. Sharded pins are not supported. */
-    void unpinAll() {
-        TestPeer first = peers.get(0);
-        for (TestPeer peer : peers) {
-            await(peer.name() + " has no pins", () -> {
-                for (JsonNode pin : first.ctlJsonObjects("pin", "ls")) {
-                    first.delete("/pins/" + pin.path("cid").asText());
-                }
-                return peer.ctl("pin", "ls").expectSuccess().strip();
-            });
-        }
+    /** Removes all names, pins and blocks. */
+    void removeContent() {
+        PeerReset.removeContent(peers);
     }
 
-    /** Changes a setting in every running peer, and saves it for a restart. */
+    /** Changes a setting in every running peer and in those that join, and saves it for a restart. */
     void set(String key, String value) {
-        for (TestPeer peer : peers) {
-            peer.service("shell", "-c", "cluster:config-set " + key + " " + value + "; cluster:config-save")
-                    .expectSuccess();
-        }
+        changedSettings.put(key, value);
+        peers.forEach(peer -> set(peer, key, value));
+    }
+
+    /** Gives a setting the value again with which the peers were created. */
+    void restore(String key) {
+        set(key, created.requiredAt("/" + key.replace('.', '/')).asText());
+    }
+
+    private void set(TestPeer peer, String key, String value) {
+        await(peer.name() + " has the setting " + key, () -> {
+            // The shell of a new peer starts last.
+            Program.Result result =
+                    peer.service("shell", "-c", "cluster:config-set " + key + " " + value + "; cluster:config-save");
+            return result.exitCode() == 0 ? "" : result.toString();
+        });
     }
 
     /** Collects garbage at every peer. */
@@ -285,9 +312,7 @@ final class ContentCluster implements AutoCloseable {
 
     /** Calls a peer's Kubo RPC API. */
     byte[] rpc(TestPeer peer, String command) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + rpcPorts.get(peer) + "/api/v0/" + command))
-                .timeout(Duration.ofSeconds(30))
+        HttpRequest request = rpcRequest(peer, command)
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray()).body();
@@ -296,9 +321,7 @@ final class ContentCluster implements AutoCloseable {
     /** Stores a block without pinning it, and returns the response. */
     String putBlock(TestPeer peer, byte[] block) throws IOException, InterruptedException {
         String head = "--part\r\nContent-Disposition: form-data; name=\"file\"; filename=\"block\"\r\n\r\n";
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + rpcPorts.get(peer) + "/api/v0/block/put"))
-                .timeout(Duration.ofSeconds(30))
+        HttpRequest request = rpcRequest(peer, "block/put")
                 .header("Content-Type", "multipart/form-data; boundary=part")
                 .POST(HttpRequest.BodyPublishers.concat(
                         HttpRequest.BodyPublishers.ofString(head),
@@ -306,6 +329,36 @@ final class ContentCluster implements AutoCloseable {
                         HttpRequest.BodyPublishers.ofString("\r\n--part--\r\n")))
                 .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    }
+
+    private HttpRequest.Builder rpcRequest(TestPeer peer, String command) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + rpcPorts.get(peer) + "/api/v0/" + command))
+                .timeout(Duration.ofSeconds(30));
+        return peer.token().isEmpty() ? request : request.header("Authorization", "Bearer " + peer.token());
+    }
+
+    /** Waits until every peer has a metric of a peer's free space that satisfies a condition. A node restarts for a new capacity. */
+    void awaitFreeSpace(TestPeer subject, LongPredicate expected) {
+        for (TestPeer asked : peers) {
+            await(asked.name() + " knows the free space of " + subject.name(), () -> {
+                JsonNode metrics =
+                        JSON.readTree(asked.get("/monitor/metrics/freespace").body());
+                boolean known = metrics.valueStream()
+                        .filter(metric -> metric.path("peer").asText().equals(subject.id()))
+                        .anyMatch(metric -> expected.test(metric.path("value").asLong()));
+                return known ? "" : metrics.toString();
+            });
+        }
+        subject.awaitReady();
+    }
+
+    /** Waits until a peer's response to a GET contains a text. */
+    void awaitText(TestPeer asked, String path, String text) {
+        await(path + " has " + text, () -> {
+            String body = asked.get(path).body();
+            return body.contains(text) ? "" : "got " + body;
+        });
     }
 
     void await(String what, Await.Condition condition) {

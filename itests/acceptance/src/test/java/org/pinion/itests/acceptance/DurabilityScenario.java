@@ -31,14 +31,24 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestPeer;
 
-/** The steps of {@link DurabilityTest}, and what is checked after each. Garbage is collected throughout. */
+/**
+ * Five peers go through a seeded sequence of changes and faults, and the guarantees of docs/concepts/guarantees.md are checked against
+ * the bytes in each peer's store after every step. Garbage is collected throughout. {@code -Dpinion.seed=N} repeats a sequence.
+ */
 final class DurabilityScenario implements AutoCloseable {
+
+    private static final boolean LONG = Boolean.getBoolean("pinion.long");
     private static final int MAX_CONTENTS = 8;
+
+    /** The capacities of the peers, in the order in which they are created. */
+    private static final List<Integer> MEGABYTES = List.of(100, 150, 200, 100, 150, 300, 200);
     /** Two holders can be paused without costing five peers their quorum. */
     private static final int MAX_PAUSED = 2;
 
@@ -59,7 +69,42 @@ final class DurabilityScenario implements AutoCloseable {
         void run() throws Exception;
     }
 
-    DurabilityScenario(ContentCluster cluster, boolean raft, Random random, Path folder) {
+    /** Starts five peers of uneven sizes. Users come through the pinning service; the other APIs stay open for the checks. */
+    static ContentCluster startCluster(boolean raft, Path folder) {
+        AtomicInteger created = new AtomicInteger();
+        ContentCluster cluster = new ContentCluster(5, raft, folder, json -> {
+            int megabytes = MEGABYTES.get(created.getAndIncrement() % MEGABYTES.size());
+            json.withObject("/ipfs_connector/embedded").put("storage_max", megabytes + "MB");
+            json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", TeamPeer.address(TestPeer.freePort()));
+            json.withObject("/api/restapi").put("authentication", "none");
+            json.withObject("/api/kuborpc").put("authentication", "none");
+            json.withObject("/names/publisher").put("secret", "ab".repeat(32));
+        });
+        try {
+            return cluster.start();
+        } catch (RuntimeException | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** The short form runs every step once, and the long form repeats them for {@code pinion.durability.seconds}. */
+    static void run(ContentCluster cluster, boolean raft, Path folder) throws Exception {
+        long seed = Long.getLong("pinion.seed", LONG ? System.nanoTime() : 1);
+        long seconds = Long.getLong("pinion.durability.seconds", LONG ? 900 : 0);
+        System.out.println("durability under " + (raft ? "Raft" : "CRDT") + ", -Dpinion.seed=" + seed);
+        cluster.set("maintenance.repair.grace_period", "0s");
+        try (DurabilityScenario scenario = new DurabilityScenario(cluster, raft, new Random(seed), folder)) {
+            long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+            do {
+                scenario.runEveryStepOnce();
+            } while (System.nanoTime() < end);
+        } finally {
+            cluster.restore("maintenance.repair.grace_period");
+        }
+    }
+
+    private DurabilityScenario(ContentCluster cluster, boolean raft, Random random, Path folder) {
         this.cluster = cluster;
         this.raft = raft;
         this.random = random;
@@ -82,7 +127,7 @@ final class DurabilityScenario implements AutoCloseable {
     }
 
     /** Exports the pin set, runs the other steps in a random order, and imports the export again. */
-    void runEveryStepOnce() throws Exception {
+    private void runEveryStepOnce() throws Exception {
         run("add", () -> add(1));
         run("add", () -> add(2));
         any(cluster.peers()).ctl("state", "export", "--file", export.toString()).expectSuccess();
@@ -91,14 +136,16 @@ final class DurabilityScenario implements AutoCloseable {
                 Map.entry("add", () -> add(1 + random.nextInt(3))),
                 Map.entry("change replication", this::changeReplication),
                 Map.entry("pause holders", this::pauseHolders),
-                Map.entry("kill a peer", this::kill),
-                Map.entry("kill the holders of a push", this::killHoldersOfPush),
                 Map.entry("replace a peer", this::replacePeer),
                 Map.entry("drain two peers and kill one", this::drainAndKill),
-                Map.entry("rebalance and kill a peer", this::rebalanceAndKill),
+                Map.entry("add, rebalance and kill the holder", this::addRebalanceAndKill),
                 Map.entry("scrub a damaged copy", this::scrub),
-                Map.entry("collect garbage at the watermark", this::fillWithGarbage),
-                Map.entry("corrupt a copy", this::corrupt)));
+                Map.entry("collect garbage at the watermark", this::fillWithGarbage)));
+        if (!raft) {
+            // These concern only the IPFS nodes, so one consensus is enough.
+            steps.add(Map.entry("kill the holders of a push", this::killHoldersOfPush));
+            steps.add(Map.entry("corrupt a copy", this::corrupt));
+        }
         Collections.shuffle(steps, random);
         for (Map.Entry<String, Step> step : steps) {
             run(step.getKey(), step.getValue());
@@ -198,16 +245,6 @@ final class DurabilityScenario implements AutoCloseable {
         }
     }
 
-    /** Kills a holder right after an add was acknowledged. */
-    private void kill() throws Exception {
-        TestPeer victim = any(cluster.peers());
-        Content content = cluster.add(victim, random, 400_000, 1, victim);
-        victim.kill();
-        victim.start();
-        contents.add(content);
-        copies.put(content, 1);
-    }
-
     /**
      * Kills both holders of a chain right after a large add was acknowledged. The add pins nothing, so that neither can
      * fetch its copy again or lose its allocation while it is down.
@@ -280,7 +317,7 @@ final class DurabilityScenario implements AutoCloseable {
                         .toList()));
         TestPeer through = any(cluster.peers());
         leaving.forEach(peer -> through.ctl("peers", "drain", peer.name()).expectSuccess());
-        killAnyPeer();
+        killAndRestart(any(cluster.peers()));
         for (TestPeer peer : leaving) {
             assertThat(through.ctl("peers", "drain", "--wait", peer.id()).expectSuccess())
                     .contains("safe to remove");
@@ -293,18 +330,22 @@ final class DurabilityScenario implements AutoCloseable {
         leaving.forEach(peer -> through.ctl("peers", "resume", peer.id()).expectSuccess());
     }
 
-    private void rebalanceAndKill() {
+    /** The only holder is killed moments after the add was acknowledged. */
+    private void addRebalanceAndKill() throws IOException {
         TestPeer through = any(cluster.peers());
+        TestPeer victim = any(cluster.peers());
+        Content content = cluster.add(victim, random, 400_000, 1, victim);
         through.ctl("rebalance").expectSuccess();
-        killAnyPeer();
+        killAndRestart(victim);
+        contents.add(content);
+        copies.put(content, 1);
         cluster.await("the rebalance ends", () -> {
             String status = through.get("/rebalance").body();
             return status.matches("(?s).*\"state\":\"(done|incomplete)\".*") ? "" : status;
         });
     }
 
-    private void killAnyPeer() {
-        TestPeer victim = any(cluster.peers());
+    private void killAndRestart(TestPeer victim) {
         victim.kill();
         victim.start();
         cluster.awaitHealthy();
@@ -328,10 +369,12 @@ final class DurabilityScenario implements AutoCloseable {
     /** Puts more unpinned blocks into a store than it can hold. */
     private void fillWithGarbage() throws Exception {
         TestPeer peer = any(cluster.peers());
+        String capacity =
+                peer.configuration().at("/ipfs_connector/embedded/storage_max").asText();
         byte[] block = new byte[1_000_000];
         collecting = false;
         try {
-            for (long written = 0; written < DurabilityTest.STORAGE_BYTES; written += block.length) {
+            for (int megabytes = Integer.parseInt(capacity.replace("MB", "")); megabytes > 0; megabytes--) {
                 random.nextBytes(block);
                 assertThat(cluster.putBlock(peer, block)).contains("\"Key\"");
             }

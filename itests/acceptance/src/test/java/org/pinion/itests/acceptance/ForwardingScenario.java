@@ -39,7 +39,7 @@ final class ForwardingScenario {
 
     private final ContentCluster cluster;
 
-    /** The cluster has three peers, which have not pushed any blocks yet. */
+    /** The cluster has three peers, between which no push has failed yet. */
     ForwardingScenario(ContentCluster cluster) {
         this.cluster = cluster;
     }
@@ -52,11 +52,12 @@ final class ForwardingScenario {
 
     /** Runs the adds, and returns the peer that the last one has killed. */
     TestPeer run() throws Exception {
+        long before = pushedBytes(cluster.peer(0));
         Content content = cluster.add(cluster.peer(0), new Random(2), BYTES, 2, cluster.peer(1), cluster.peer(2));
         assertThat(cluster.holders(content)).containsExactly(cluster.peer(1), cluster.peer(2));
-        assertThat(pushedBytes(cluster.peer(0))).isBetween((long) BYTES, BYTES * 101L / 100);
+        assertThat(pushedBytes(cluster.peer(0)) - before).isBetween((long) BYTES, BYTES * 101L / 100);
         // Otherwise the faults would start a repair of this pin.
-        cluster.unpinAll();
+        cluster.removeContent();
 
         TestPeer paused = addWhileTheForwarderFails(cluster.peer(0), peer -> Program.signal("STOP", peer.pid()));
         Program.signal("CONT", paused.pid());

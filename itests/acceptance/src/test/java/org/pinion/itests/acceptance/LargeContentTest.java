@@ -25,11 +25,14 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Content that is large enough for segments, between the embedded nodes of two peers. */
 @Extended
+@UsesSharedCluster
 class LargeContentTest {
     private static final int BYTES = 48 << 20;
 
@@ -37,42 +40,39 @@ class LargeContentTest {
     Path folder;
 
     @Test
-    void whatWasAddedOrFetchedSurvivesKillNineAndItsRoomComesBack() throws Exception {
+    void whatWasAddedOrFetchedSurvivesKillNineAndItsRoomComesBack(SharedClusters shared) throws Exception {
         byte[] content = new byte[BYTES];
         new SplittableRandom(1).nextBytes(content);
         Path file = Files.write(folder.resolve("file"), content);
-        try (TestCluster cluster = TestCluster.of(2, folder, json -> {}).start()) {
-            TestPeer fetching = cluster.peer(1);
-            String cid = cluster.peer(0)
-                    .ctl("add", "-Q", "--local", file.toString())
-                    .expectSuccess()
-                    .strip();
-            cluster.awaitStatus(fetching, cid, "pinned", 2);
-            if (OS.LINUX.isCurrentOs()) {
-                assertThat(Path.of("/proc/" + fetching.pid() + "/maps"))
-                        .content()
-                        .contains("libnetty_tcnative");
-            }
-
-            cluster.peers().forEach(TestPeer::kill);
-
-            for (TestPeer peer : cluster.peers()) {
-                assertThat(peer.service("state", "verify", "--dry-run", "--blocks")
-                                .out())
-                        .contains("datastore: fine");
-                // the first 4 MiB of a stream of blocks are rows, and an add is two streams
-                assertThat(packedBytes(peer)).as(peer.name()).isGreaterThan(BYTES - (8 << 20));
-            }
-            fetching.start().ctl("pin", "rm", "--no-status", cid).expectSuccess();
-            Await.until(
-                    "the segments are gone",
-                    Duration.ofSeconds(60),
-                    () -> {
-                        fetching.ctl("ipfs", "gc", "--local").expectSuccess();
-                        return packedBytes(fetching) == 0 ? "" : packedBytes(fetching) + " bytes";
-                    },
-                    fetching::log);
+        TestCluster cluster = shared.withUsers();
+        TestPeer fetching = cluster.peer(1);
+        String cid = cluster.peer(0)
+                .ctl("add", "-Q", "--local", file.toString())
+                .expectSuccess()
+                .strip();
+        cluster.awaitStatus(fetching, cid, "pinned", 2);
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(Path.of("/proc/" + fetching.pid() + "/maps")).content().contains("libnetty_tcnative");
         }
+
+        cluster.peers().forEach(TestPeer::kill);
+
+        for (TestPeer peer : cluster.peers()) {
+            assertThat(peer.service("state", "verify", "--dry-run", "--blocks").out())
+                    .contains("datastore: fine");
+            // the first 4 MiB of a stream of blocks are rows, and an add is two streams
+            assertThat(packedBytes(peer)).as(peer.name()).isGreaterThan(BYTES - (8 << 20));
+        }
+        fetching.start();
+        fetching.ctl("pin", "rm", "--no-status", cid).expectSuccess();
+        Await.until(
+                "the segments are gone",
+                Duration.ofSeconds(60),
+                () -> {
+                    fetching.ctl("ipfs", "gc", "--local").expectSuccess();
+                    return packedBytes(fetching) == 0 ? "" : packedBytes(fetching) + " bytes";
+                },
+                fetching::log);
     }
 
     private static long packedBytes(TestPeer peer) throws IOException {

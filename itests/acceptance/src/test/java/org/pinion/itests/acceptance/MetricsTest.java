@@ -18,7 +18,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -37,7 +36,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,11 +43,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.Rest;
-import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.SharedClusters;
+import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
-/** What Prometheus finds at two running peers, and whether etc/monitoring asks for what is there. */
+/** What Prometheus finds at three running peers, and whether etc/monitoring asks for what is there. */
 @Extended
+@UsesSharedCluster
 class MetricsTest {
     private static final Path MONITORING = Path.of("..", "..", "etc", "monitoring");
     private static final Pattern SERIES = Pattern.compile("\\b(?:ipfscluster|pinion|process)_[a-z0-9_]+\\b");
@@ -109,27 +110,21 @@ class MetricsTest {
     static Path folder;
 
     private static final List<Integer> PORTS = new ArrayList<>();
-    private static TestCluster cluster;
+    private static ContentCluster cluster;
 
     @BeforeAll
-    static void startPeers() throws Exception {
-        cluster = TestCluster.of(2, folder, json -> {
-                    int port = TestPeer.freePort();
-                    PORTS.add(port);
-                    ((ObjectNode) json.at("/observations/metrics"))
-                            .put("enable_stats", true)
-                            .put("prometheus_endpoint", "/ip4/127.0.0.1/tcp/" + port);
-                    ((ObjectNode) json.at("/ipfs_connector/embedded")).put("storage_max", "100kB");
-                })
-                .start();
+    static void enableMetrics(SharedClusters shared) throws Exception {
+        cluster = ContentCluster.of(shared.crdt(), folder);
+        cluster.reconfigure(json -> {
+            int port = TestPeer.freePort();
+            PORTS.add(port);
+            json.withObject("/observations/metrics")
+                    .put("enable_stats", true)
+                    .put("prometheus_endpoint", TeamPeer.address(port));
+            json.withObject("/ipfs_connector/embedded").put("storage_max", "100kB");
+        });
+        cluster.peers().forEach(peer -> cluster.awaitFreeSpace(peer, bytes -> bytes <= 100_000));
         cluster.peer(1).ctlWithInput("content", "add", "-").expectSuccess();
-    }
-
-    @AfterAll
-    static void stopPeers() {
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     @Test
@@ -238,7 +233,7 @@ class MetricsTest {
             await(prometheus, "all peers are scraped", () -> {
                 String value =
                         query(api, "sum(up{job=\"pinion\"})").at("/0/value/1").asText();
-                return value.equals("2") ? "" : value + " of 2";
+                return value.equals("3") ? "" : value + " of 3";
             });
             await(prometheus, "all rules work", () -> {
                 JsonNode rules = JSON.readTree(get(api + "rules")).at("/data/groups/0/rules");

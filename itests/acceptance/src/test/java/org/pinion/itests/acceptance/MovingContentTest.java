@@ -20,7 +20,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -34,50 +33,40 @@ import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.SharedClusters;
+import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
-/**
- * Under CRDT, content reaches its holders and survives whatever changes its allocations. The cases share three peers and run in
- * order: the first needs peers that have pushed nothing, and the last two shrink the cluster.
- */
+/** Under CRDT, content reaches its holders and survives whatever changes its allocations. */
 @Extended
+@UsesSharedCluster
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MovingContentTest {
-    @TempDir
-    static Path folder;
-
     private static final Random RANDOM = new Random(1);
     private static final int METRICS = TestPeer.freePort();
 
     private static ContentCluster cluster;
     private static TestPeer a;
     private static TestPeer b;
-    private static String shippedGracePeriod;
 
     @BeforeAll
-    static void start() {
-        cluster = new ContentCluster(3, false, folder, json -> {
-            ForwardingScenario.keepMetrics(json);
-            ObjectNode repair = json.withObject("/maintenance/repair");
-            shippedGracePeriod = repair.required("grace_period").asText();
-            repair.put("grace_period", "0s");
-        });
+    static void repairAtOnce(SharedClusters shared, @TempDir Path folder) {
+        cluster = ContentCluster.of(shared.crdt(), folder);
         a = cluster.peer(0);
         b = cluster.peer(1);
         b.changeConfiguration(json -> json.withObject("/observations/metrics")
                 .put("enable_stats", true)
-                .put("prometheus_endpoint", "/ip4/127.0.0.1/tcp/" + METRICS));
-        cluster.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
+                .put("prometheus_endpoint", TeamPeer.address(METRICS)));
+        cluster.reconfigure(json -> {
+            ForwardingScenario.keepMetrics(json);
+            json.withObject("/maintenance/repair").put("grace_period", "0s");
+        });
     }
 
     @BeforeEach
     void unpinWhatEarlierCasesLeft() {
-        cluster.unpinAll();
+        cluster.removeContent();
     }
 
     @Test
@@ -148,83 +137,6 @@ class MovingContentTest {
         cluster.await("only the new holder has it", () -> {
             cluster.collectGarbage();
             return cluster.holders(content).equals(List.of(a)) ? "" : "not yet";
-        });
-    }
-
-    @Test
-    @Order(4)
-    void aPeerIsDrainedAndResumedAndThenReplacesALostOne() throws Exception {
-        cluster.set("maintenance.repair.grace_period", shippedGracePeriod);
-        // This is the peer whose tracker was swapped.
-        TestPeer lost = b;
-        TestPeer drained = cluster.peer(2);
-        Content content = cluster.add(a, RANDOM, 2_000_000, 2, drained, lost);
-        cluster.awaitReplicated(content);
-        assertThat(a.ctl("peers", "drain", "nobody").exitCode()).isNotZero();
-
-        assertThat(a.ctl("peers", "drain", "--wait", drained.id())
-                        .expectSuccess()
-                        .strip())
-                .endsWith("safe to remove");
-        assertThat(cluster.holders(content)).contains(a, lost);
-        cluster.await("another peer shows the result", () -> {
-            String states = lost.ctl("peers", "states").expectSuccess();
-            return states.contains("draining") && states.contains("safe to remove") ? "" : states;
-        });
-        lost.ctl("peers", "resume", drained.id()).expectSuccess();
-        awaitNobodyDraining();
-
-        cluster.discard(lost);
-        awaitText("/repair", "its copies are replaced in");
-        assertThat(a.ctl("repair", "status").expectSuccess()).contains("Repair of lost copies: on");
-        assertThat(ContentCluster.allocations(a, content)).contains(lost.id());
-        awaitText("/explain/" + RaftPeers.cid("unpinned") + "?replication=3", lost.name() + " is offline");
-        assertThat(a.ctl("explain", "--replication=3", RaftPeers.cid("unpinned"))
-                        .expectSuccess())
-                .contains("would be refused", a.name() + " is eligible");
-
-        a.ctl("peers", "retire", "--wait", lost.id()).expectSuccess();
-        cluster.awaitReplicated(content);
-        assertThat(cluster.holders(content)).containsExactly(a, drained);
-        a.ctl("peers", "rm", lost.id()).expectSuccess();
-    }
-
-    @Test
-    @Order(5)
-    void leaveOnShutdownDrainsThePeerAndKeepsItsPinsIfNobodyCanTakeThem() throws Exception {
-        assertThat(cluster.peers())
-                .as("the peers that the previous case leaves")
-                .hasSize(2);
-        cluster.set("cluster.leave_on_shutdown", "true");
-        TestPeer leaving = cluster.peer(1);
-        Content content = cluster.add(leaving, RANDOM, 2_000_000, 1, leaving);
-        cluster.awaitReplicated(content);
-
-        assertThat(leaving.stop()).isZero();
-        assertThat(leaving.log()).doesNotContain("leaving cluster:");
-        cluster.rpc(a, "repo/gc");
-        assertThat(cluster.hasCopy(a, content)).as(cluster::logs).isTrue();
-
-        // The last peer has nobody to move the pin to.
-        assertThat(a.stop()).isZero();
-        assertThat(a.log()).contains("leaving cluster:");
-        cluster.start();
-        cluster.collectGarbage();
-        assertThat(cluster.holders(content)).as(cluster::logs).contains(a);
-        awaitNobodyDraining();
-    }
-
-    private static void awaitNobodyDraining() {
-        cluster.await("all peers are active again", () -> {
-            String status = a.get("/repair").body();
-            return status.contains("\"controller\"") && !status.contains("draining") ? "" : status;
-        });
-    }
-
-    private static void awaitText(String path, String text) {
-        cluster.await(path + " has " + text, () -> {
-            String body = a.get(path).body();
-            return body.contains(text) ? "" : "got " + body;
         });
     }
 

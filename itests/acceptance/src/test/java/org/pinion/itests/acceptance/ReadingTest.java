@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -32,18 +31,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** {@code ls}, {@code cat} and {@code get} with two peers of the distribution, each of which holds a part of the content. */
 @Extended
+@UsesSharedCluster
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReadingTest {
     /** The exit code of curl for a transfer that ends early. */
     private static final int PARTIAL_FILE = 18;
 
-    private static final int RPC_PORT = TestPeer.freePort();
     private static final String CREDENTIALS = "me:secret";
 
     @TempDir
@@ -55,17 +56,14 @@ class ReadingTest {
     private static TestPeer holder;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void addASite(SharedClusters shared) throws IOException {
         site = Files.createDirectories(folder.resolve("site/sub")).getParent();
         Files.writeString(site.resolve("sub/gr\u00fc\u00df e.txt"), "hello\n");
         Files.createSymbolicLink(site.resolve("link"), Path.of("sub"));
         Files.write(site.resolve("large.bin"), random(1));
-        cluster = TestCluster.of(2, folder, json -> {});
+        cluster = shared.crdt();
         reader = cluster.peer(0);
         holder = cluster.peer(1);
-        reader.changeConfiguration(
-                json -> json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + RPC_PORT));
-        cluster.start();
         holder.ctl(
                         "add",
                         "-r",
@@ -80,11 +78,6 @@ class ReadingTest {
                         site.toString())
                 .expectSuccess();
         awaitName("My site");
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static byte[] random(int seed) {
@@ -142,7 +135,8 @@ class ReadingTest {
                         "add", "-Q", "--rmin", "1", "--rmax", "1", "--allocations", holder.id(), file.toString())
                 .expectSuccess()
                 .strip();
-        reader.bash("curl -sf 'http://127.0.0.1:%d/api/v0/block/stat?arg=%s' -X POST".formatted(RPC_PORT, cid))
+        reader.bash("curl -sf 'http://127.0.0.1:%d/api/v0/block/stat?arg=%s' -X POST"
+                        .formatted(reader.port("kuborpc"), cid))
                 .expectSuccess();
         holder.stop();
 

@@ -26,11 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The commands {@code scrub} and {@code failed} with two real peers, of which one is stopped at times. */
 @Extended
+@UsesSharedCluster
 class ScrubAndFailedPinsTest {
     private static final String MISSING = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
 
@@ -38,66 +41,64 @@ class ScrubAndFailedPinsTest {
     Path folder;
 
     @Test
-    void damageIsRepairedAndOnlyPinsWithoutACopyAreDropped() throws Exception {
-        try (TestCluster cluster = TestCluster.of(
-                2, folder, json -> json.withObject("/ipfs_connector/embedded").put("pin_timeout", "1s"))) {
-            cluster.start();
-            TestPeer first = cluster.peer(0);
-            TestPeer second = cluster.peer(1);
-            byte[] content = new byte[12 << 20];
-            new Random(1).nextBytes(content);
-            Path file = Files.write(folder.resolve("content"), content);
-            String cid = first.ctl("add", "-Q", "--raw-leaves", file.toString())
-                    .expectSuccess()
-                    .strip();
-            cluster.awaitStatus(first, cid, "pinned", 2);
-            assertThat(first.ctl("scrub", "copies", cid).expectSuccess()).contains("peer1: never verified");
+    void damageIsRepairedAndOnlyPinsWithoutACopyAreDropped(SharedClusters shared) throws Exception {
+        TestCluster cluster = shared.withUsers();
+        ContentCluster.of(cluster, folder)
+                .reconfigure(json -> json.withObject("/ipfs_connector/embedded").put("pin_timeout", "1s"));
+        TestPeer first = cluster.peer(0);
+        TestPeer second = cluster.peer(1);
+        byte[] content = new byte[12 << 20];
+        new Random(1).nextBytes(content);
+        Path file = Files.write(folder.resolve("content"), content);
+        String cid = first.ctl("add", "-Q", "--raw-leaves", file.toString())
+                .expectSuccess()
+                .strip();
+        cluster.awaitStatus(first, cid, "pinned", 2);
+        assertThat(first.ctl("scrub", "copies", cid).expectSuccess()).contains("peer1: never verified");
 
-            first.ctl("pin", "add", "--no-status", "--metadata", "pinion.deadline=1ms", MISSING)
-                    .expectSuccess();
-            await(cluster, first, "/failed", "\"reason\":\"not-found\"");
-            await(cluster, first, "/failed", "\"peername\":\"peer0\"");
-            assertThat(first.ctl("failed", "retry").expectSuccess()).contains(MISSING + " is being retried on ");
-            await(cluster, first, "/failed?reason=deadline", "\"retrying\":false");
-            assertThat(first.ctl("failed").expectSuccess())
-                    .contains(MISSING + " | deadline on peer0, peer1", "complete copies: 0");
+        first.ctl("pin", "add", "--no-status", "--metadata", "pinion.deadline=1ms", MISSING)
+                .expectSuccess();
+        await(cluster, first, "/failed", "\"reason\":\"not-found\"");
+        await(cluster, first, "/failed", "\"peername\":\"peer0\"");
+        assertThat(first.ctl("failed", "retry").expectSuccess()).contains(MISSING + " is being retried on ");
+        await(cluster, first, "/failed?reason=deadline", "\"retrying\":false");
+        assertThat(first.ctl("failed").expectSuccess())
+                .contains(MISSING + " | deadline on peer0, peer1", "complete copies: 0");
 
-            second.stop();
-            Program.Result refused = first.ctl("failed", "drop", MISSING);
-            assertThat(refused.exitCode()).isNotZero();
-            assertThat(refused.out() + refused.err()).contains("could not be asked: peer1");
-            assertThat(first.get("/failed?reason=disk-full").body())
-                    .contains("\"unanswered\":[\"peer1\"]")
-                    .doesNotContain(MISSING);
+        second.stop();
+        Program.Result refused = first.ctl("failed", "drop", MISSING);
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.out() + refused.err()).contains("could not be asked: peer1");
+        assertThat(first.get("/failed?reason=disk-full").body())
+                .contains("\"unanswered\":[\"peer1\"]")
+                .doesNotContain(MISSING);
 
-            corrupt(first, Arrays.copyOfRange(content, 11 << 20, (11 << 20) + 32));
-            Program.Result started = first.ctl("scrub", "start");
-            assertThat(started.exitCode()).isNotZero();
-            assertThat(started.out()).contains("peer0: running", "peer1: did not answer");
-            await(cluster, first, "/scrub?peer=peer0", "\"state\":\"idle\"");
-            assertThat(first.ctl("scrub", "status", "peer0").expectSuccess())
-                    .contains("1 found, 0 repaired, 1 unrepairable");
-            assertThat(first.get("/scrub/damage").body()).contains(cid, "no reachable peer has an intact copy");
-            assertThat(first.get("/scrub/copies/" + cid).body()).contains("\"state\":\"damaged\"");
-            await(cluster, first, "/failed", cid);
-            assertThat(first.post("/failed/drop?cid=" + cid).body()).contains("damaged copy");
+        corrupt(first, Arrays.copyOfRange(content, 11 << 20, (11 << 20) + 32));
+        Program.Result started = first.ctl("scrub", "start");
+        assertThat(started.exitCode()).isNotZero();
+        assertThat(started.out()).contains("peer0: running", "peer1: did not answer");
+        await(cluster, first, "/scrub?peer=peer0", "\"state\":\"idle\"");
+        assertThat(first.ctl("scrub", "status", "peer0").expectSuccess())
+                .contains("1 found, 0 repaired, 1 unrepairable");
+        assertThat(first.get("/scrub/damage").body()).contains(cid, "no reachable peer has an intact copy");
+        assertThat(first.get("/scrub/copies/" + cid).body()).contains("\"state\":\"damaged\"");
+        await(cluster, first, "/failed", cid);
+        assertThat(first.post("/failed/drop?cid=" + cid).body()).contains("damaged copy");
 
-            second.start();
-            cluster.awaitAllPeersSeenBy(first);
-            first.ctl("scrub", "start").expectSuccess();
-            await(cluster, second, "/scrub?peer=peer0", "\"found\":1,\"repaired\":1,\"unrepairable\":0");
-            await(cluster, second, "/scrub/copies/" + cid, "peer0: last verified");
-            await(cluster, first, "/scrub/copies/" + cid, "peer1: last verified");
-            cluster.awaitStatus(first, cid, "pinned", 2);
-            assertThat(first.post("/scrub/pause?peer=peer1").body()).contains("peer1: paused until");
+        second.start();
+        cluster.awaitAllPeersSeenBy(first);
+        first.ctl("scrub", "start").expectSuccess();
+        await(cluster, second, "/scrub?peer=peer0", "\"found\":1,\"repaired\":1,\"unrepairable\":0");
+        await(cluster, second, "/scrub/copies/" + cid, "peer0: last verified");
+        await(cluster, first, "/scrub/copies/" + cid, "peer1: last verified");
+        cluster.awaitStatus(first, cid, "pinned", 2);
+        assertThat(first.post("/scrub/pause?peer=peer1").body()).contains("peer1: paused until");
 
-            assertThat(first.post("/failed/drop").status()).isEqualTo(400);
-            assertThat(first.post("/failed/drop?force=true&cid=" + cid).status())
-                    .isEqualTo(409);
-            assertThat(second.ctl("failed", "drop", "--reason", "deadline").expectSuccess())
-                    .contains(MISSING + " was dropped");
-            assertThat(second.get("/allocations").body()).contains(cid).doesNotContain(MISSING);
-        }
+        assertThat(first.post("/failed/drop").status()).isEqualTo(400);
+        assertThat(first.post("/failed/drop?force=true&cid=" + cid).status()).isEqualTo(409);
+        assertThat(second.ctl("failed", "drop", "--reason", "deadline").expectSuccess())
+                .contains(MISSING + " was dropped");
+        assertThat(second.get("/allocations").body()).contains(cid).doesNotContain(MISSING);
     }
 
     /** The peer keeps running, as when a disk rots. */

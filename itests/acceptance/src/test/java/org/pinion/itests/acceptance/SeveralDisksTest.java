@@ -21,15 +21,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.ManualSection;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The life of a disk in a running peer. */
 @Extended
+@UsesSharedCluster
 class SeveralDisksTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MEGABYTE = 1_000_000;
@@ -41,21 +43,13 @@ class SeveralDisksTest {
     private ContentCluster cluster;
     private TestPeer peer;
 
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
-
     @Test
-    void aDiskIsAddedFillsFailsReturnsAndIsDrained() throws Exception {
-        cluster = new ContentCluster(
-                2,
-                false,
-                folder,
-                json -> json.withObject("/ipfs_connector/embedded")
-                        .put("storage_max", "auto")
-                        .put("pin_timeout", "5s"));
-        peer = cluster.start().peer(0);
+    void aDiskIsAddedFillsFailsReturnsAndIsDrained(SharedClusters clusters) throws Exception {
+        cluster = ContentCluster.of(clusters.withUsers(), folder);
+        cluster.reconfigure(json -> json.withObject("/ipfs_connector/embedded")
+                .put("storage_max", "auto")
+                .put("pin_timeout", "5s"));
+        peer = cluster.peer(0);
         Path first = Files.createDirectory(folder.resolve("first"));
         Path second = Files.createDirectory(folder.resolve("second"));
         Path own = Path.of(disks().get(0).path("folder").asText());
@@ -114,6 +108,11 @@ class SeveralDisksTest {
             assertThat(cluster.hasCopy(peer, content)).isTrue();
         }
         replaceDeadDisk(second, shared);
+
+        // The peer outlives this test's folder.
+        peer.ctl("disks", "add", own.toString()).expectSuccess();
+        cluster.removeContent();
+        drainAndRemove(second);
     }
 
     private void replaceDeadDisk(Path disk, Content replicated) throws Exception {

@@ -21,9 +21,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -33,13 +34,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /**
  * What becomes of unpinned content: a peer with a small store collects it by itself, and an unpin is undone from the command line
  * at any peer. The case of the full store runs first, while the stores are empty.
  */
 @Extended
+@UsesSharedCluster
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TrashAndGcTest {
     @TempDir
@@ -52,19 +56,18 @@ class TrashAndGcTest {
     private static TestPeer holder;
 
     @BeforeAll
-    static void start() {
-        cluster = new ContentCluster(
-                2, false, folder, json -> json.withObject("/maintenance/trash").put("retention", "24h"));
+    static void giveOnePeerASmallStore(SharedClusters shared) {
+        cluster = ContentCluster.of(shared.withUsers(), folder);
         asked = cluster.peer(0);
         holder = cluster.peer(1);
         holder.changeConfiguration(
                 json -> json.withObject("/ipfs_connector/embedded").put("storage_max", "10MB"));
-        cluster.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
+        cluster.reconfigure(json -> {
+            json.withObject("/maintenance/trash").put("retention", "24h");
+            // The pins are then the operator's, and not requests of the token's user.
+            json.withObject("/api/restapi").put("authentication", "none");
+        });
+        cluster.awaitFreeSpace(holder, bytes -> bytes <= 10 * MEGABYTE);
     }
 
     private static Content add(String options) throws Exception {
@@ -115,10 +118,17 @@ class TrashAndGcTest {
         throw new AssertionError(peer.name() + " is not in " + body);
     }
 
+    private static Set<String> blocksOfTheHolder() throws IOException, InterruptedException {
+        String refs = new String(cluster.rpc(holder, "refs/local"), StandardCharsets.UTF_8);
+        return new HashSet<>(refs.lines().toList());
+    }
+
     @Test
     @Order(1)
     void readersAndUnpinnedContentGiveWayToPins() throws Exception {
         cluster.set("maintenance.trash.retention", "0s");
+        // Collections spare the blocks of an add that has failed for some time, also those of earlier classes.
+        Set<String> spared = blocksOfTheHolder();
         try {
             Content kept = cluster.add(holder, RANDOM, MEGABYTE, 1, holder);
             Content read = cluster.add(asked, RANDOM, 15 * MEGABYTE, 1, asked);
@@ -141,10 +151,12 @@ class TrashAndGcTest {
             assertThat(asked.ctl("gc", "status").expectSuccess()).contains("peer0", "peer1", "10 MB");
         } finally {
             // Above the watermark, a collection could empty the trash during another case.
-            cluster.unpinAll();
+            cluster.removeContent();
             cluster.await("the small store is empty", () -> {
                 cluster.collectGarbage();
-                return new String(cluster.rpc(holder, "refs/local"), StandardCharsets.UTF_8).strip();
+                Set<String> left = blocksOfTheHolder();
+                left.removeAll(spared);
+                return String.join("\n", left);
             });
             cluster.set("maintenance.trash.retention", "24h");
         }

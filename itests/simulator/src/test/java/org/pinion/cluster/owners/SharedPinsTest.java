@@ -27,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.Feature;
@@ -117,6 +119,22 @@ class SharedPinsTest extends OwnersFixture {
             cluster.run(life);
             assertThat(a.pin(X)).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 10, 20, 40, 80, 1_000})
+    void aRequestOutlivesAVersionThatAllPeersWereReleasingWhenTheyDied(int millisAfterThePublish) {
+        b.as(BOB).pin(pin(X));
+        publish(b, X);
+        store(X);
+
+        publish(b, Y);
+        cluster.run(Duration.ofMillis(millisAfterThePublish));
+        cluster.peers.forEach(SimulatedPeer::kill);
+        cluster.peers.forEach(SimulatedPeer::start);
+
+        assertOwners(X, "request bob");
+        assertOwners(Y, "name site");
     }
 
     @Test

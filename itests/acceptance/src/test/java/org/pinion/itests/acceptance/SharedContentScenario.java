@@ -14,10 +14,8 @@
 package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,18 +23,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
@@ -45,70 +37,34 @@ import org.pinion.itests.testkit.TestPeer;
  * Content that users and a name want at the same time keeps its copies until the last of them lets go. After each step,
  * every peer collects garbage and the bytes are read from its store.
  */
-@Extended
-class SharedContentTest {
+final class SharedContentScenario {
     private static final int COPIES = 2;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Random random = new Random(1);
-    private final Map<TestPeer, Integer> pinningPorts = new HashMap<>();
-    private ContentCluster cluster;
+    private final ContentCluster cluster;
 
-    @TempDir
-    Path folder;
-
-    /** Users come through the pinning service; the other APIs stay open for the checks. */
-    private static void configure(ObjectNode json) {
-        json.withObject("/cluster").put("replication_factor_min", COPIES).put("replication_factor_max", COPIES);
-        json.withObject("/api/restapi").put("authentication", "none");
-        json.withObject("/api/kuborpc").put("authentication", "none");
-        json.withObject("/names/publisher").put("secret", "ab".repeat(32));
+    /** The cluster is one of {@link DurabilityScenario#startCluster}. */
+    SharedContentScenario(ContentCluster cluster) {
+        this.cluster = cluster;
+        cluster.reconfigure(json -> json.withObject("/cluster")
+                .put("replication_factor_min", COPIES)
+                .put("replication_factor_max", COPIES));
     }
 
-    private void start(boolean raft) {
-        cluster = new ContentCluster(3, raft, folder, SharedContentTest::configure);
-        for (TestPeer peer : cluster.peers()) {
-            int port = TestPeer.freePort();
-            pinningPorts.put(peer, port);
-            peer.changeConfiguration(json ->
-                    json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port));
-        }
-        cluster.start().peers().forEach(TestPeer::awaitReady);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
-
-    @Test
-    void ownersKeepTheirContentUnderRaft() throws Exception {
-        checkOwners(true);
-    }
-
-    /** The simulator's {@code SharedPinsTest} and {@code PinExpiryTest} have the wrong clock under Raft too. */
-    @Test
-    void ownersKeepTheirContentUnderCrdtAndAWrongClockHarmsNobody() throws Exception {
-        checkOwners(false);
-
-        Optional<Path> library = FakeTime.library();
-        assumeTrue(library.isPresent(), "needs libfaketime");
-        TestPeer ahead = cluster.peer(2);
-        aClockThatIsAheadExpiresNoRequest(ahead, library.get());
-        aPeerAnHourAheadIsNamedKeepsItsPinsAndDiesLikeAnyOther(ahead);
-    }
-
-    /** The steps share one cluster, and each has content of its own. */
-    private void checkOwners(boolean raft) throws Exception {
-        start(raft);
+    void checkOwners(boolean raft) throws Exception {
         anOperatorsPinsSurviveAPausedPeerAndALostLeader(raft);
-        cluster.unpinAll();
-        String alice = token(cluster.peer(0), "alice");
-        copiesStayUntilTheLastOwnerLetsGo(alice, token(cluster.peer(0), "bob"));
-        anOperatorsPinOutlivesARequestFromTheSameInstant(alice);
+        cluster.removeContent();
+        copiesStayUntilTheLastOwnerLetsGo(token(cluster.peer(0), "alice"), token(cluster.peer(0), "bob"));
         unpinsDuringADrainStand();
+    }
+
+    /** Ends with that peer dead. The simulator's {@code SharedPinsTest} and {@code PinExpiryTest} have the wrong clock under Raft too. */
+    void checkWrongClock(TestPeer ahead, Path fakeTime) throws Exception {
+        aClockThatIsAheadExpiresNoRequest(ahead, fakeTime);
+        aPeerAnHourAheadIsNamedKeepsItsPinsAndDiesLikeAnyOther(ahead);
     }
 
     private void copiesStayUntilTheLastOwnerLetsGo(String alice, String bob) throws Exception {
@@ -122,13 +78,11 @@ class SharedContentTest {
         pinningService(alice, "DELETE", "/pins/" + hers, "");
         assertKept(shared);
 
-        // A version comes and goes while a request remains, and all peers die while it is being released.
+        // A version comes and goes while a request remains.
         publish(second, shared);
         Content other = unpinnedBlock(second);
         publish(second, other);
-        cluster.peers().forEach(TestPeer::kill);
-        cluster.start();
-        first.awaitReady();
+
         cluster.await("only the request is left", () -> {
             String pin = ContentCluster.pin(first, shared).toString();
             return pin.contains("pinion.claimed") ? pin : "";
@@ -219,24 +173,6 @@ class SharedContentTest {
 
     private List<TestPeer> besides(TestPeer excluded) {
         return cluster.peers().stream().filter(peer -> !peer.equals(excluded)).toList();
-    }
-
-    private void anOperatorsPinOutlivesARequestFromTheSameInstant(String user) throws Exception {
-        TestPeer operators = cluster.peer(1);
-        List<Content> all = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
-            Content content = unpinnedBlock(operators);
-            all.add(content);
-            CompletableFuture<HttpResponse<String>> pinned = sendAsync(operators, "POST", "/pins/" + content.cid());
-            String id = request(user, content);
-            assertThat(pinned.get().statusCode()).isEqualTo(200);
-            cluster.awaitReplicated(content);
-            pinningService(user, "DELETE", "/pins/" + id, "");
-        }
-        for (Content content : all) {
-            awaitOwners(content, "operator", cluster.peers());
-        }
-        assertKept(all.toArray(Content[]::new));
     }
 
     private void unpinsDuringADrainStand() throws Exception {
@@ -411,7 +347,7 @@ class SharedContentTest {
     private CompletableFuture<HttpResponse<String>> callService(
             TestPeer peer, String token, String method, String path, String body) {
         return http.sendAsync(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + pinningPorts.get(peer) + path))
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + peer.port("pinsvcapi") + path))
                         .timeout(ContentCluster.LIMIT)
                         .header("Authorization", "Bearer " + token)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))

@@ -17,60 +17,53 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Five peers of uneven sizes go through the runbooks for peers and recovery, and every byte is read back. */
-@Extended
-class SelfHealingTest {
+final class SelfHealingScenario {
     private static final String PEERS = "operate/peers-and-disks.md";
     private static final String RECOVERY = "operate/recovery.md";
-    private static final List<Integer> MEGABYTES = List.of(100, 150, 200, 100, 150, 300, 200);
+
     private static final int COPIES = 2;
 
     private final Random random = new Random(41);
     private final List<Content> contents = new ArrayList<>();
-    private int created;
+    private final ContentCluster cluster;
 
-    @TempDir
-    Path folder;
-
-    private void configure(ObjectNode json) {
-        json.withObject("/cluster").put("disable_repinning", false);
-        json.withObject("/maintenance/repair").put("grace_period", "2s");
-        json.withObject("/maintenance/trash").put("retention", "24h");
-        json.withObject("/ipfs_connector/embedded").put("storage_max", MEGABYTES.get(created++) + "MB");
+    /** The cluster is new, so that its next peers are a large and a small one. */
+    SelfHealingScenario(ContentCluster cluster) {
+        this.cluster = cluster;
     }
 
-    @Test
-    void anOperatorOnlyAddsAndRemovesMachines() throws Exception {
-        try (ContentCluster cluster = new ContentCluster(5, false, folder, this::configure).start()) {
+    void run() throws Exception {
+        cluster.set("maintenance.repair.grace_period", "2s");
+        cluster.set("maintenance.trash.retention", "24h");
+        try {
             for (int i = 0; i < 24; i++) {
                 contents.add(cluster.add(cluster.peer(i % 5), random, 300_000 + random.nextInt(900_000), COPIES));
             }
             contents.forEach(cluster::awaitReplicated);
 
-            losePeer(cluster);
-            addTwoPeersAndRebalance(cluster);
-            drainPeer(cluster);
-            corruptPackAndScrub(cluster);
-            unpinAndRestore(cluster);
+            losePeer();
+            addTwoPeersAndRebalance();
+            drainPeer();
+            corruptPackAndScrub();
+            unpinAndRestore();
 
             cluster.collectGarbage();
             for (Content content : contents) {
                 assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
             }
+        } finally {
+            cluster.restore("maintenance.trash.retention");
         }
     }
 
-    private void losePeer(ContentCluster cluster) throws Exception {
+    private void losePeer() throws Exception {
         TestPeer lost = cluster.holders(contents.get(0)).stream()
                 .filter(peer -> !peer.equals(cluster.peer(0)))
                 .findFirst()
@@ -78,13 +71,13 @@ class SelfHealingTest {
         lost.kill();
         cluster.discard(lost);
         contents.forEach(cluster::awaitReplicated);
-        assertThat(run(RECOVERY, "A peer is lost", cluster, lost).get(1)).contains("safe to remove");
+        assertThat(follow(RECOVERY, "A peer is lost", lost).get(1)).contains("safe to remove");
     }
 
-    private void addTwoPeersAndRebalance(ContentCluster cluster) throws Exception {
+    private void addTwoPeersAndRebalance() throws Exception {
         TestPeer large = cluster.join();
         TestPeer small = cluster.join();
-        run(PEERS, "Fill a new peer", cluster, large);
+        follow(PEERS, "Fill a new peer", large);
         cluster.peer(0).ctl("usage", "ls").expectSuccess();
         contents.forEach(cluster::awaitReplicated);
 
@@ -105,10 +98,10 @@ class SelfHealingTest {
         return bytes;
     }
 
-    private void drainPeer(ContentCluster cluster) throws Exception {
+    private void drainPeer() throws Exception {
         TestPeer leaving = cluster.peer(1);
         assertThat(pinnedBytes(leaving)).isPositive();
-        assertThat(run(PEERS, "Take a peer out", cluster, leaving).get(0)).contains("safe to remove");
+        assertThat(follow(PEERS, "Take a peer out", leaving).get(0)).contains("safe to remove");
         leaving.kill();
         cluster.discard(leaving);
         for (Content content : contents) {
@@ -116,7 +109,7 @@ class SelfHealingTest {
         }
     }
 
-    private void corruptPackAndScrub(ContentCluster cluster) throws Exception {
+    private void corruptPackAndScrub() throws Exception {
         TestPeer victim = cluster.peer(1);
         Content large = cluster.add(victim, random, 12_000_000, COPIES, victim);
         contents.add(large);
@@ -124,7 +117,7 @@ class SelfHealingTest {
         assertThat(ContentCluster.flipBit(victim, large, 11_000_000))
                 .anyMatch(file -> file.toString().contains("/packs/"));
 
-        run(RECOVERY, "Check the disks", cluster, victim);
+        follow(RECOVERY, "Check the disks", victim);
 
         cluster.await("the scrub has repaired the block", () -> {
             JsonNode status = ContentCluster.scrubStatus(victim);
@@ -133,7 +126,7 @@ class SelfHealingTest {
         assertThat(cluster.hasCopy(victim, large)).isTrue();
     }
 
-    private void unpinAndRestore(ContentCluster cluster) throws Exception {
+    private void unpinAndRestore() throws Exception {
         Content content = contents.get(0);
         TestPeer first = cluster.peer(0);
         JsonNode before = ContentCluster.pin(first, content);
@@ -143,7 +136,7 @@ class SelfHealingTest {
             return new ObjectMapper().readTree(trash).at("/pins/0/holders").size() == COPIES ? "" : trash;
         });
 
-        assertThat(run(RECOVERY, "Pins were removed by mistake", cluster, first).get(0))
+        assertThat(follow(RECOVERY, "Pins were removed by mistake", first).get(0))
                 .contains(content.cid());
 
         cluster.awaitReplicated(content);
@@ -153,7 +146,7 @@ class SelfHealingTest {
         }
     }
 
-    private List<String> run(String page, String heading, ContentCluster cluster, TestPeer subject) {
+    private List<String> follow(String page, String heading, TestPeer subject) {
         return new Runbook(List.of(cluster.peer(0), subject))
                 .with("CID", contents.get(0).cid())
                 .run(page, heading);

@@ -16,43 +16,30 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
-/** One Raft cluster with default repinning shrinks from five peers to one, in each of the ways in which a peer can go. */
+/** A Raft cluster with default repinning shrinks from five peers to one, in each of the ways in which a peer can go. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Extended
-class RemovingPeersTest {
-    @TempDir
-    static Path folder;
-
+abstract class RemovingPeersCases {
     private static final Random RANDOM = new Random(1);
-    private static ContentCluster cluster;
-    private static TestPeer first;
 
-    @BeforeAll
-    static void start() {
-        cluster = new ContentCluster(5, true, folder, json -> {});
-        cluster.peer(3).changeConfiguration(json -> json.withObject("/cluster").put("leave_on_shutdown", true));
-        first = cluster.start().peer(0);
-    }
+    private final ContentCluster cluster;
+    private final TestPeer first;
 
-    @AfterAll
-    static void stop() {
-        cluster.close();
+    /** The cluster has five peers and no pins when the first case begins. */
+    RemovingPeersCases(ContentCluster cluster) {
+        this.cluster = cluster;
+        first = cluster.peer(0);
     }
 
     @Test
@@ -106,6 +93,7 @@ class RemovingPeersTest {
     @Order(3)
     void leaveOnShutdownMovesThePinsFirst() throws Exception {
         TestPeer leaving = cluster.peer(3);
+        ChangedSettings.apply(leaving, "cluster.leave_on_shutdown", "true");
         Content content = cluster.add(first, RANDOM, 5_000_000, 1, leaving);
 
         leaving.stop();
@@ -144,6 +132,8 @@ class RemovingPeersTest {
         cluster.peers().forEach(TestPeer::stop);
         first.changeConfiguration(
                 json -> json.withObject("/ipfs_connector/embedded").put("storage_max", "100MB"));
+        leaving.changeConfiguration(
+                json -> json.withObject("/ipfs_connector/embedded").put("storage_max", "300MB"));
         cluster.start();
         Content large = cluster.add(leaving, RANDOM, 110_000_000, 1, leaving);
         cluster.awaitReplicated(large);

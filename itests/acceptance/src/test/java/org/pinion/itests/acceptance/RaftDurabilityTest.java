@@ -1,0 +1,72 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The guarantees under Raft, checked against the stored bytes. The cases take turns on five peers, and the last ones shrink the cluster. */
+@Extended
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RaftDurabilityTest {
+    @TempDir
+    static Path folder;
+
+    private static ContentCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = DurabilityScenario.startCluster(true, folder);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void pinnedContentIsNeverLost() throws Exception {
+        DurabilityScenario.run(cluster, true, folder);
+    }
+
+    @Test
+    @Order(2)
+    void ownersKeepTheirContent() throws Exception {
+        cluster.removeContent();
+        new SharedContentScenario(cluster).checkOwners(true);
+    }
+
+    /** JUnit runs nested classes last. */
+    @Nested
+    class RemovingPeers extends RemovingPeersCases {
+        RemovingPeers() {
+            super(cluster);
+        }
+
+        @BeforeAll
+        static void removeContent() {
+            cluster.removeContent();
+        }
+    }
+}
