@@ -36,6 +36,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ManualSection;
+import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -266,8 +267,9 @@ class CrdtRunbooksTest {
 
     @Test
     @Order(10)
-    void aPeerChangesToMvstoreAndFetchesItsContentAgain() throws IOException {
+    void aPeerChangesToMvstoreAndFetchesItsContentAgain() throws Exception {
         ManualSection change = ManualSection.of("operate/upgrades.md", "Change the datastore");
+        List<String> pins = c.get("/allocations").body().lines().sorted().toList();
         assertThat(c.stop()).isZero();
         // C wrote the history that was compacted, and can be verified only while it is stopped.
         assertThat(c.service("state", "verify").expectSuccess().lines()).contains("DAG of the CRDT: fine");
@@ -279,6 +281,7 @@ class CrdtRunbooksTest {
         runbook.run(change.block(2));
 
         assertThat(c.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
+        assertThat(c.get("/allocations").body().lines().sorted()).isEqualTo(pins);
         hello.awaitOn(peers);
         NodeContent.add(c, "added on MVStore").awaitOn(peers);
     }
@@ -357,8 +360,25 @@ class CrdtRunbooksTest {
                 RaftPeers.LIMIT,
                 () -> c.log().contains("secret differs") ? "" : "not yet",
                 c::log);
+        await("the excluded peer lists the reason", () -> {
+            List<JsonNode> listed = c.ctlJsonObjects("peers", "ls");
+            boolean named = listed.stream()
+                    .anyMatch(peer -> peer.path("id").asText().equals(a.id())
+                            && peer.path("error").asText().contains("secret differs"));
+            return named ? "" : listed.toString();
+        });
+        assertThat(c.log()).doesNotContain(secret);
         awaitPinned(a, NodeContent.add(a, "after the rotation"), 2);
         assertThat(a.log() + b.log()).doesNotContain(next);
+    }
+
+    @Test
+    @Order(13)
+    void aCopyOfARunningPeerIsTheWholePinSet() throws IOException {
+        List.of(b, c).forEach(TestPeer::close);
+        PeerReset.removeContent(List.of(a));
+
+        SavedStateScenario.checkUnderCrdt(a);
     }
 
     private void awaitPinned(TestPeer asked, NodeContent content, int count) {

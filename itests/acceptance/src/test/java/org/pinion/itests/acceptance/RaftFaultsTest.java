@@ -27,9 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,23 +36,18 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Links;
-import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.itests.testkit.TestPeer;
 
 /** What three peers under raft do when some of them die or cannot reach each other. */
-@Extended
 class RaftFaultsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Less than network_timeout, which a write would take if it waited for the old leader. */
-    private static final Duration NEW_LEADER = Duration.ofSeconds(9);
-
     /** Of a client while peers are stopped in an orderly way. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
 
     private static final Duration CATCHING_UP = Duration.ofSeconds(30);
-    private static final int STEPS = 300;
+
     private static final int MANY_ENTRIES = 10_000;
     private static final int SOME_ENTRIES = 500;
     private static final int DISK_MEBIBYTES = 60;
@@ -62,69 +55,6 @@ class RaftFaultsTest {
 
     @TempDir
     Path folder;
-
-    @Test
-    void clientsSeeOneOrderOfChangesWhileLeadersAreCutOffAndKilledAndTheMajorityIsLost() throws Exception {
-        try (Links links = new Links();
-                RaftPeers peers = RaftPeers.of(3, folder, RaftPeers::impatient)
-                        .behind(links)
-                        .start()) {
-            RaftClients clients = new RaftClients(peers, 1);
-            TestPeer cutOff = peers.leader(peers.all().get(0));
-            RaftPeers.cutOff(links, cutOff);
-            refuses(cutOff, "written where nobody hears it");
-            assertThat(peers.leader(peers.besides(cutOff))).isNotSameAs(cutOff);
-            assertThat(status(peers.besides(cutOff), RaftPeers.cid("meanwhile")))
-                    .isEqualTo(200);
-            links.allow((from, to) -> true);
-
-            TestPeer killed = peers.leader(peers.besides(cutOff));
-            long before = System.nanoTime();
-            killed.kill();
-            assertThat(clients.awaitChangeSince(before)).isLessThan(NEW_LEADER);
-            clients.awaitSteps(STEPS);
-
-            TestPeer second = peers.besides(killed);
-            TestPeer alone = peers.besides(killed, second);
-            second.kill();
-            refuses(alone, "agreed by nobody else");
-            assertThat(alone.get("/allocations/" + RaftPeers.cid("meanwhile")).status())
-                    .isEqualTo(200);
-            killed.startWithoutWaiting();
-            second.startWithoutWaiting();
-            RaftPeers.awaitReady(killed, RaftPeers.LIMIT);
-            RaftPeers.awaitReady(second, RaftPeers.LIMIT);
-            clients.awaitSteps(STEPS);
-            clients.end();
-
-            stopWhileOthersAreAsked(peers, peers.leader(alone), NEW_LEADER);
-        }
-    }
-
-    /** As when its machine loses power or its cable: no connection ends, and nothing is answered. */
-    @Test
-    void whatWasPassedOnToALeaderThatFallsSilentIsDoneByTheNextOne() throws Exception {
-        try (RaftPeers peers = RaftPeers.of(3, folder, json -> {}).start()) {
-            TestPeer silent = peers.leader(peers.all().get(0));
-            TestPeer one = peers.besides(silent);
-            TestPeer other = peers.besides(silent, one);
-            assertThat(List.of(status(one, RaftPeers.cid("one")), status(other, RaftPeers.cid("other"))))
-                    .containsOnly(200);
-
-            Program.signal("STOP", silent.pid());
-            CompletableFuture<Integer> pin = CompletableFuture.supplyAsync(() -> status(one, RaftPeers.cid("then")));
-            FutureTask<Rest.Answer> removal =
-                    new FutureTask<>(() -> Rest.send("DELETE", other.apiPort(), "/peers/" + silent.id()));
-            new Thread(removal).start();
-
-            assertThat(pin).succeedsWithin(NEW_LEADER).isEqualTo(200);
-            // A removal first probes the peer for 5 s. Left with the silent leader, it would take two minutes.
-            assertThat(removal).succeedsWithin(RaftPeers.LIMIT).isEqualTo(new Rest.Answer(204, ""));
-            Program.signal("CONT", silent.pid());
-            assertThat(silent.awaitEnd()).as("it learns that it was removed").isZero();
-            assertThat(RaftPeers.pins(other)).hasSize(3);
-        }
-    }
 
     /** The flag was left in the command line of their services, and one is up before the peer that it names. */
     @Test
@@ -153,12 +83,6 @@ class RaftFaultsTest {
             assertThat(status(early, RaftPeers.cid("after"))).isEqualTo(200);
             assertThat(RaftPeers.pins(early)).containsOnly(RaftPeers.cid("before"), RaftPeers.cid("after"));
         }
-    }
-
-    private static void refuses(TestPeer peer, String text) throws Exception {
-        Rest.Answer refused = peer.post("/pins/" + RaftPeers.cid(text));
-        assertThat(refused.status()).isEqualTo(503);
-        assertThat(refused.body()).contains("timed out waiting for leader");
     }
 
     @Test
@@ -294,7 +218,7 @@ class RaftFaultsTest {
     }
 
     /** As when a new version is installed: clients use the other peers, which make them wait at most. */
-    private static void stopWhileOthersAreAsked(RaftPeers peers, TestPeer stopped, Duration atMost) throws Exception {
+    static void stopWhileOthersAreAsked(RaftPeers peers, TestPeer stopped, Duration atMost) throws Exception {
         AtomicBoolean enough = new AtomicBoolean();
         List<String> failures = new CopyOnWriteArrayList<>();
         AtomicLong longest = new AtomicLong();
@@ -319,7 +243,7 @@ class RaftFaultsTest {
         assertThat(Duration.ofNanos(longest.get())).isLessThan(atMost);
     }
 
-    private static int status(TestPeer asked, String cid) {
+    static int status(TestPeer asked, String cid) {
         try {
             return asked.post("/pins/" + cid).status();
         } catch (Exception noAnswer) {

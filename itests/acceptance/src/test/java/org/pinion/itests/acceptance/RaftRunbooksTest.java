@@ -15,9 +15,16 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -27,95 +34,362 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Folders;
 import org.pinion.itests.testkit.ManualSection;
+import org.pinion.itests.testkit.PeerReset;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Runbooks for Raft, one after the other on one cluster. {@link RaftTest} and {@link ReplacedPinsetTest} run the others. */
+/**
+ * A Raft cluster is created, loses its leader and its quorum, changes to CRDT and back, and is rebuilt, by the runbooks as they stand in
+ * the manual. The cases run in order, and later ones need the earlier ones.
+ */
 @Extended
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RaftRunbooksTest {
+    private static final ManualSection CHANGE_CONSENSUS =
+            ManualSection.of("operate/upgrades.md", "Change the consensus");
+
+    /** The CIDs of the content that was added to all members. */
+    private final List<String> added = new ArrayList<>();
+
+    private final OnlyCopies onlyCopies = new OnlyCopies();
+    private Path folder;
     private TestPeer a;
     private TestPeer b;
     private TestPeer c;
+
+    /** The members. */
     private List<TestPeer> peers;
-    private Runbook runbook;
+
     private NodeContent first;
+    private Set<String> pinsBeforeTheRebuild;
 
     @BeforeAll
-    void createARaftCluster(@TempDir Path folder) throws IOException {
+    void createARaftCluster(@TempDir Path temporary) throws IOException {
+        folder = temporary;
         a = new TestPeer("A", folder.resolve("A"));
         b = new TestPeer("B", folder.resolve("B"));
         c = new TestPeer("C", folder.resolve("C"));
         peers = List.of(a, b, c);
-        runbook = new Runbook(peers).with("SECRET", TestCluster.SECRET);
 
-        List<String> outputs = runbook.run("operate/peers-and-disks.md", "Create a Raft cluster");
+        List<String> outputs = new Runbook(peers)
+                .with("SECRET", TestCluster.SECRET)
+                .run("operate/peers-and-disks.md", "Create a Raft cluster");
 
         assertThat(outputs.get(outputs.size() - 1)).contains(a.id(), b.id(), c.id());
-        first = NodeContent.add(b, "added to the new cluster");
+        // Each tracker has to keep its content when its pin set is replaced.
+        b.changeConfiguration(json -> json.putObject("pin_tracker").putObject("maptracker"));
+        peers.forEach(
+                peer -> peer.reconfigure(json -> json.withObject("/cluster").put("peer_watch_interval", "1s")));
+        first = add(b, "added to the new cluster");
         first.awaitOn(peers);
     }
 
     @AfterAll
     void stopPeers() {
-        peers.forEach(TestPeer::close);
+        List.of(a, b, c).forEach(TestPeer::close);
     }
 
     @Test
     @Order(1)
+    void theApiIsServedOnTheClusterPortToClientsWithTheSecret() {
+        String[] request = {"--host", b.clusterAddress(), "--secret", TestCluster.SECRET, "id"};
+
+        assertThat(Program.ours(Map.of(), folder, "ipfs-cluster-ctl", request).expectSuccess())
+                .contains(b.id());
+    }
+
+    @Test
+    @Order(2)
+    void theQuorumHoldsThroughARotationOfTheSecret() throws IOException {
+        RaftPeers raft = new RaftPeers(peers);
+        TestPeer leader = raft.leader(a);
+        TestPeer follower = raft.besides(leader);
+        Keyrings.awaitReports(follower, 3);
+
+        for (String step : List.of("add", "switch", "remove")) {
+            follower.ctl("secret", step).expectSuccess();
+            add(follower, "after secret " + step);
+        }
+
+        assertThat(Keyrings.stored(leader).path("secret").asText()).hasSize(64).isNotEqualTo(TestCluster.SECRET);
+    }
+
+    @Test
+    @Order(3)
+    void aKilledLeaderThatLostItsLogJoinsAgainWithTheNewSecret() throws IOException {
+        RaftPeers raft = new RaftPeers(peers);
+        TestPeer leader = raft.leader(a);
+        TestPeer follower = raft.besides(leader);
+        leader.kill();
+        NodeContent missed = add(follower, "after the leader was lost");
+        missed.awaitOn(List.of(follower, raft.besides(leader, follower)));
+
+        // The others still take it for a member that has what it once acknowledged.
+        Folders.delete(leader.folder().resolve("raft"));
+        new Runbook(List.of(follower, leader)).run("operate/recovery.md", "The datastore is gone");
+
+        missed.awaitOn(peers);
+        awaitMembers(leader, 3);
+        add(leader, "after the restart");
+        assertThat(RaftPeers.pins(leader)).containsExactlyInAnyOrderElementsOf(added);
+    }
+
+    @Test
+    @Order(4)
     void aMemberChangesToMvstoreAndFetchesItsPinsAndContentAgain() throws IOException {
         ManualSection change = ManualSection.of("operate/upgrades.md", "Change the datastore");
         assertThat(c.stop()).isZero();
 
         Runbook.replaceSection(c, change.block(1));
-        runbook.run(change.block(3));
+        new Runbook(peers).run(change.block(3));
 
         assertThat(c.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
         first.awaitOn(peers);
-        NodeContent.add(c, "added on MVStore").awaitOn(peers);
+        add(c, "added on MVStore").awaitOn(peers);
     }
 
     @Test
-    @Order(2)
-    void theOnlySurvivorStartsAgainAndTheLostMembersJoinIt() throws IOException {
+    @Order(5)
+    void aRemovedMemberEndsAndSetsItsStateAside() {
+        ManualSection removal = ManualSection.of("operate/peers-and-disks.md", "Remove a peer");
+
+        new Runbook(List.of(b, c)).run(removal.block(0));
+
+        peers = List.of(a, b);
+        assertThat(c.awaitEnd()).isZero();
+        assertThat(c.folder().resolve("raft")).doesNotExist();
+        assertThat(c.folder().resolve("raft.old.0/pins")).exists();
+        awaitMembers(a, 2);
+        assertThat(a.ctl("pin", "ls").expectSuccess()).contains(added);
+    }
+
+    @Test
+    @Order(6)
+    void theOnlySurvivorStartsAgainAndTheLostMemberJoinsIt() throws IOException {
         b.kill();
-        c.kill();
         assertThat(a.ctl("health", "raft").out()).contains(a.id());
         assertThat(a.stop()).isZero();
 
-        runbook.run("operate/recovery.md", "Raft: the quorum is lost for good");
+        new Runbook(peers).run("operate/recovery.md", "Raft: the quorum is lost for good");
 
         first.awaitOn(peers);
-        NodeContent.add(b, "added with a new quorum").awaitOn(peers);
+        add(b, "added with a new quorum").awaitOn(peers);
     }
 
     @Test
-    @Order(3)
-    void theClusterChangesToCrdtAndKeepsAnOnlyCopy() throws IOException {
+    @Order(7)
+    void theClusterChangesToCrdtAndKeepsItsOnlyCopies() throws Exception {
+        onlyCopies.add(b);
+        onlyCopies.add(a);
+        NodeContent last = add(a, "the last write under Raft");
+        last.awaitOn(peers);
+        stopMembers();
+
+        Runbook runbook = new Runbook(peers);
+        runbook.run(CHANGE_CONSENSUS.block(0));
+        for (String section : List.of("\"consensus\": { \"crdt\"", "\"datastore\"")) {
+            peers.forEach(peer -> Runbook.replaceSection(peer, CHANGE_CONSENSUS.inlineCode(section)));
+        }
+        runbook.run(CHANGE_CONSENSUS.block(2));
+
+        last.awaitOn(peers);
+        onlyCopies.assertPinnedAndKept();
+        add(b, "added under CRDT").awaitOn(peers);
+    }
+
+    @Test
+    @Order(8)
+    void recordsReplicateUnderCrdt() {
+        writeRecord(b, "first");
+
+        awaitRecord(a, "first");
+        assertThat(a.ctl("records", "ls", "notes").expectSuccess()).containsPattern("first .* hello");
+    }
+
+    @Test
+    @Order(9)
+    void theClusterChangesBackToRaftAndKeepsItsContentAndOnlyCopies() throws Exception {
+        // A exports, so it must have seen B's last unpin.
         Await.until(
-                "B can be allocated pins",
+                "A is up to date",
                 RaftPeers.LIMIT,
-                () -> b.get("/monitor/metrics/freespace").body().contains(b.id()) ? "" : "no metric",
-                b::log);
-        NodeContent only = NodeContent.add(b, "only on B", "--rmin", "1", "--rmax", "1", "--allocations", b.id());
-        only.awaitOn(List.of(b));
-        NodeContent last = NodeContent.add(a, "the last write under Raft");
-        last.awaitOn(peers);
-        peers.forEach(peer -> assertThat(peer.stop()).isZero());
-        ManualSection change = ManualSection.of("operate/upgrades.md", "Change the consensus");
-
-        runbook.run(change.block(0));
-        peers.forEach(peer -> Runbook.replaceSection(peer, change.inlineCode("\"consensus\": { \"crdt\"")));
-        // C has had the section since it changed to MVStore.
-        List.of(a, b).forEach(peer -> Runbook.replaceSection(peer, change.inlineCode("\"datastore\"")));
-        runbook.run(change.block(2));
-
-        last.awaitOn(peers);
-        only.awaitOn(List.of(b));
-        NodeContent.add(b, "added under CRDT").awaitOn(peers);
-        assertThat(a.stop()).isZero();
+                () -> RaftPeers.pins(a).equals(RaftPeers.pins(b)) ? "" : "not yet",
+                a::log);
+        stopMembers();
         assertThat(a.service("state", "crdt", "info").expectSuccess()).contains("Number of heads");
+
+        Runbook runbook = new Runbook(peers);
+        runbook.run(CHANGE_CONSENSUS.block(0));
+        peers.forEach(peer -> Runbook.replaceSection(peer, CHANGE_CONSENSUS.block(1)));
+        runbook.run(CHANGE_CONSENSUS.block(2));
+
+        assertThat(b.ctl("--enc=table", "peers", "ls").expectSuccess()).contains(a.name() + " (leader)");
+        JsonNode quorum = b.ctlJson("health", "raft");
+        assertThat(quorum.path("leader").asText()).isEqualTo(a.id());
+        assertThat(quorum.path("members"))
+                .hasSize(2)
+                .allSatisfy(member -> assertThat(member.path("error").asText()).isEmpty());
+        first.awaitOn(peers);
+        onlyCopies.assertPinnedAndKept();
+        add(b, "added under Raft").awaitOn(peers);
+    }
+
+    @Test
+    @Order(10)
+    void recordsSurviveTheChangeOfConsensusAndReplicateUnderRaft() throws IOException {
+        assertThat(Files.getPosixFilePermissions(a.folder().resolve("pins.jsonl.records")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        awaitRecord(b, "first");
+        writeRecord(b, "second");
+        awaitRecord(a, "second");
+        assertThat(a.ctl("records", "tables").expectSuccess()).containsPattern("notes +2 ");
+
+        String export = folder.resolve("pins.jsonl").toString();
+        b.ctl("state", "export", "--file", export).expectSuccess();
+        Path records = Path.of(export + ".records");
+        Files.writeString(records, Files.readString(records).replace("second", "third"));
+        assertThat(a.ctl("state", "import", "--with-records", export).err())
+                .contains("cluster records added: 1, changed: 0, removed: 0, unchanged: ");
+    }
+
+    @Test
+    @Order(11)
+    void recordsAreImportedAndExportedWithAnEmptyPinSet() throws IOException {
+        TestPeer offline =
+                new TestPeer("offline", folder.resolve("offline")).init(TestCluster.SECRET, TestPeer::useRaft);
+        Path empty = Files.createFile(folder.resolve("empty.jsonl"));
+        Files.copy(a.folder().resolve("pins.jsonl.records"), Path.of(empty + ".records"));
+        Path export = folder.resolve("again.jsonl");
+
+        assertThat(offline.service("state", "import", "-f", empty.toString()).err())
+                .containsPattern("imported [1-9]\\d* cluster records");
+        offline.service("state", "export", "-f", export.toString()).expectSuccess();
+
+        assertThat(export).isEmptyFile();
+        assertThat(Path.of(export + ".records")).content().contains("\"first\"");
+    }
+
+    @Test
+    @Order(12)
+    void anOfflineImportSetsTheStateAsideOnlyIfItSucceeds() throws IOException {
+        TestPeer offline = new TestPeer("offline", folder.resolve("offline"));
+        Path file = Files.writeString(folder.resolve("other.jsonl"), "no pin\n");
+
+        assertThat(offline.service("state", "import", "-f", file.toString()).exitCode())
+                .isEqualTo(1);
+        assertThat(offline.folder().resolve("raft.old.0")).doesNotExist();
+
+        offline.service("state", "import", "-f", Files.writeString(file, "").toString())
+                .expectSuccess();
+        assertThat(offline.folder().resolve("raft.old.0/pins")).exists();
+    }
+
+    @Test
+    @Order(13)
+    void disasterRecoveryKeepsTheOnlyCopies() throws Exception {
+        // A exports, and its own write comes last, so it has applied both.
+        onlyCopies.add(b);
+        onlyCopies.add(a);
+        pinsBeforeTheRebuild = RaftPeers.pins(a);
+        stopMembers();
+
+        ManualSection rebuild = ManualSection.of("operate/recovery.md", "Rebuild the cluster from one pin set");
+        // --leave is for the next case.
+        new Runbook(peers).run(rebuild.block(0).replace("--bootstrap", "--leave --bootstrap"));
+
+        onlyCopies.assertPinnedAndKept();
+        assertThat(b.folder().resolve("raft.old.0/pins")).exists();
+    }
+
+    @Test
+    @Order(14)
+    void aMemberStartedWithLeaveLeavesWhenItStops() throws IOException {
+        assertThat(b.stop()).isZero();
+
+        awaitMembers(a, 1);
+        add(a, "alone").awaitOn(List.of(a));
+    }
+
+    @Test
+    @Order(15)
+    void aFormerMemberStartsWithoutPinsAndKeepsItsContent() throws Exception {
+        b.with("CLUSTER_CLOSEDUNTILJOINED", "false").start();
+
+        assertThat(RaftPeers.pins(b)).isEmpty();
+        // Its only copies moved to A when it left.
+        OnlyCopies kept = new OnlyCopies();
+        kept.expect(b, first);
+        kept.assertSurviveGc(b);
+    }
+
+    @Test
+    @Order(16)
+    void anEarlierPinSetComesBackAndAJoiningPeerGivesUpItsOwnButNoContent() throws Exception {
+        OnlyCopies later = new OnlyCopies();
+        later.add(a);
+        later.add(b);
+        stopMembers();
+
+        new Runbook(peers).run("operate/backup.md", "Earlier pin sets under Raft");
+        b.start("--bootstrap", a.clusterAddress());
+
+        for (TestPeer peer : peers) {
+            assertThat(RaftPeers.pins(peer)).isEqualTo(pinsBeforeTheRebuild);
+        }
+        for (TestPeer peer : peers) {
+            later.assertSurviveGc(peer);
+        }
+    }
+
+    @Test
+    @Order(17)
+    void aCopyOfARunningPeerIsTheWholePinSet() throws IOException {
+        PeerReset.removeContent(peers);
+
+        SavedStateScenario.checkUnderRaft(a);
+    }
+
+    private void stopMembers() {
+        peers.forEach(peer -> assertThat(peer.stop()).isZero());
+    }
+
+    private NodeContent add(TestPeer peer, String text) throws IOException {
+        NodeContent content = NodeContent.add(peer, text);
+        added.add(content.cid());
+        return content;
+    }
+
+    private static void writeRecord(TestPeer peer, String key) {
+        Await.until(
+                "the peer can write records",
+                Duration.ofSeconds(30),
+                () -> peer.get("/records").body().contains("\"writable\":true") ? "" : "not yet",
+                peer::log);
+        peer.bash("echo '{\"table\":\"notes\",\"key\":\"" + key + "\",\"value\":\"aGVsbG8=\"}' |"
+                        + " curl -fsS --data-binary @- http://127.0.0.1:" + peer.apiPort() + "/records/import")
+                .expectSuccess();
+    }
+
+    private static void awaitRecord(TestPeer peer, String key) {
+        Await.until(
+                "the record arrives",
+                Duration.ofSeconds(30),
+                () -> peer.get("/records/export").body().contains("\"" + key + "\"") ? "" : "not yet",
+                peer::log);
+    }
+
+    private static void awaitMembers(TestPeer asked, int count) {
+        Await.until(
+                count + " members",
+                RaftPeers.LIMIT,
+                () -> {
+                    int members = asked.ctlJsonObjects("peers", "ls").size();
+                    return members == count ? "" : "there are " + members;
+                },
+                asked::log);
     }
 }

@@ -16,7 +16,6 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +29,8 @@ import org.pinion.itests.testkit.TestPeer;
 
 /**
  * A pin set that is emptied or replaced without an unpin leaves the content on the IPFS node. Each peer has another tracker.
- * {@link RaftTest} checks the same for the change to Raft and for disaster recovery under Raft.
+ * {@link RaftRunbooksTest} checks the same under Raft.
  */
-@Extended
 class ReplacedPinsetTest {
 
     @TempDir
@@ -65,48 +63,6 @@ class ReplacedPinsetTest {
         recoverFromDisaster();
     }
 
-    @Test
-    void cleanupImportJoiningAndRemovalUnderRaftLeaveTheNodesPins() throws Exception {
-        makePeers(RaftPeers::underRaft);
-        startBoth();
-        String saved = onlyCopies.add(stateless);
-        onlyCopies.add(map);
-        both().forEach(TestPeer::stop);
-
-        assertThat(stateless.service("state", "cleanup", "-f").err()).contains("raft.old.0");
-        Path bad = Files.writeString(folder.resolve("bad.jsonl"), "no pin\n");
-        assertThat(map.service("state", "import", "-f", bad.toString()).exitCode())
-                .isEqualTo(1);
-        assertThat(map.folder().resolve("raft.old.0")).doesNotExist();
-        map.service("state", "import", "-f", Files.writeString(bad, "").toString())
-                .expectSuccess();
-        assertThat(map.folder().resolve("raft.old.0/pins")).exists();
-        startBoth();
-        for (TestPeer peer : both()) {
-            assertThat(RaftPeers.pins(peer)).isEmpty();
-            onlyCopies.assertSurviveGc(peer);
-            onlyCopies.add(peer);
-            peer.stop();
-        }
-
-        // one gets its first pin set back in the place of the second, and the other joins it with a pin of its own
-        new Runbook(both()).run("operate/backup.md", "Earlier pin sets under Raft");
-        map.start("--bootstrap", stateless.clusterAddress());
-        for (TestPeer peer : both()) {
-            assertThat(RaftPeers.pins(peer)).containsExactly(saved);
-            onlyCopies.assertSurviveGc(peer);
-        }
-
-        NodeContent everywhere = NodeContent.add(stateless, "on both peers");
-        both().forEach(peer -> OnlyCopies.awaitNodePin(peer, everywhere.cid(), true));
-        onlyCopies.expect(map, everywhere);
-        stateless.ctl("peers", "rm", map.id()).expectSuccess();
-        assertThat(map.awaitEnd()).isZero();
-        map.start();
-        assertThat(RaftPeers.pins(map)).isEmpty();
-        onlyCopies.assertSurviveGc(map);
-    }
-
     private void recoverFromDisaster() throws Exception {
         stopBoth();
         new Runbook(both()).run("operate/recovery.md", "Rebuild the cluster from one pin set");
@@ -118,19 +74,14 @@ class ReplacedPinsetTest {
     }
 
     private void startCrdtCluster() throws Exception {
-        makePeers(json -> {});
+        stateless = peer("stateless", json -> {});
+        map = peer("map", json -> json.putObject("pin_tracker").putObject("maptracker"));
         TestCluster.of(both());
         for (TestPeer peer : both()) {
             peer.start();
             onlyCopies.add(peer);
         }
         onlyCopies.assertPinnedAndKept();
-    }
-
-    private void makePeers(Consumer<ObjectNode> consensus) {
-        stateless = peer("stateless", consensus);
-        map = peer(
-                "map", consensus.andThen(json -> json.putObject("pin_tracker").putObject("maptracker")));
     }
 
     private TestPeer peer(String name, Consumer<ObjectNode> change) {
@@ -142,10 +93,5 @@ class ReplacedPinsetTest {
 
     private List<TestPeer> both() {
         return List.of(stateless, map);
-    }
-
-    private void startBoth() {
-        both().forEach(TestPeer::startWithoutWaiting);
-        both().forEach(peer -> RaftPeers.awaitReady(peer, RaftPeers.LIMIT));
     }
 }
