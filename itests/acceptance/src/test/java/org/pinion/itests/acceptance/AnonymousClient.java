@@ -56,6 +56,11 @@ final class AnonymousClient implements AutoCloseable {
         return port;
     }
 
+    /** Stops calling a peer. */
+    void ignore(TestPeer peer) {
+        calls.removeIf(call -> call.peer.equals(peer.name()));
+    }
+
     void start() {
         timer.scheduleWithFixedDelay(() -> calls.forEach(this::send), 0, 100, TimeUnit.MILLISECONDS);
     }

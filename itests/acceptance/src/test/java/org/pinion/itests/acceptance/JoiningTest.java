@@ -15,7 +15,6 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,18 +23,16 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Admission by secret, and peers that stay closed until they have reached a member. */
+/** Whom a CRDT cluster trusts: the holders of its secret until that is published, and then those who are named or invited. */
 @Extended
 class JoiningTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final String ALONE = "has not reached a member";
 
     private final List<TestPeer> peers = new ArrayList<>();
 
@@ -64,10 +61,18 @@ class JoiningTest {
                 () -> peers.stream().map(TestPeer::log).collect(Collectors.joining()));
     }
 
-    private void assertClosed(TestPeer peer, String reason) throws Exception {
-        await(peer, "/health/ready", reason);
+    /** Waits until a starting peer gives the reason why it serves no client. */
+    static void assertClosed(TestPeer peer, String reason) throws Exception {
+        Await.until(
+                peer.name() + " is closed because it " + reason,
+                LIMIT,
+                () -> {
+                    Rest.Answer answer = peer.get("/health/ready");
+                    return answer.body().contains(reason) ? "" : answer.toString();
+                },
+                peer::log);
         assertThat(peer.get("/health/ready").status()).isEqualTo(503);
-        assertThat(peer.post("/pins/bafkqaaa").body()).contains("503", reason);
+        assertThat(Rest.send("POST", peer.apiPort(), "/pins/bafkqaaa").body()).contains("503", reason);
     }
 
     private void assertWrites(TestPeer writer, TestPeer reader, String cid) throws Exception {
@@ -75,65 +80,54 @@ class JoiningTest {
         await(reader, "/allocations/" + cid, "replication_factor_min");
     }
 
+    private TestPeer withTheSecret(String name) {
+        return peer(name)
+                .init(
+                        TestCluster.SECRET,
+                        json -> json.withObject("/consensus/crdt").put("cluster_name", "pictures"));
+    }
+
     @Test
-    void theSecretAdmitsWritersUntilATemplatePublishesIt() throws Exception {
-        TestPeer a = peer("a").init(TestCluster.SECRET, json -> {});
-        TestPeer b = peer("b").init(TestCluster.SECRET, json -> {});
+    void theSecretAdmitsWritersUntilATemplatePublishesItAndThenOnlyTrustOrAnInvitationDoes() throws Exception {
+        TestPeer a = withTheSecret("a");
+        TestPeer b = withTheSecret("b");
         // New peers that name each other found the cluster together.
         a.startWithoutWaiting("--bootstrap", b.clusterAddress());
         b.start("--bootstrap", a.clusterAddress());
         assertWrites(b, a, "bafkqaaib");
+
         assertThat(b.ctl("follower-template").expectSuccess())
                 .contains(a.id(), b.id())
                 .doesNotContain("*");
-
-        TestPeer c =
-                peer("c").init(TestCluster.SECRET, json -> {}).startWithoutWaiting("--bootstrap", a.clusterAddress());
+        TestPeer c = withTheSecret("c").startWithoutWaiting("--bootstrap", a.clusterAddress());
         assertClosed(c, "peers trust " + c.id());
         b.ctl("peers", "trust", c.id()).expectSuccess();
-        c.awaitReady();
-        a.kill();
-        assertWrites(c, b, "bafkqaaic");
+        assertWrites(c.awaitReady(), b, "bafkqaaic");
         assertWrites(b, c, "bafkqaaid");
+        c.kill();
+
+        aMemberThatWasAwayTrustsAnInvitedPeer(a, b);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"crdt", "raft"})
-    void anInvitedPeerAndAFounderWithANewDiskAreClosedUntilTheyReachAMember(String consensus) throws Exception {
-        TestPeer founder = peer("founder");
-        founder.service("init", "--ipfs", "embedded", "--consensus", consensus).expectSuccess();
-        founder.configure(json -> {}).start();
+    private void aMemberThatWasAwayTrustsAnInvitedPeer(TestPeer inviter, TestPeer away) throws Exception {
         TestPeer invited = peer("invited");
-        invited.service(
-                        "init",
-                        "--join",
-                        founder.ctl("peers", "invite").expectSuccess().strip())
-                .expectSuccess();
-        founder.post("/users/ada");
-        TokenClient ada = new TokenClient("").create(founder, "ada", "admin", "laptop");
-        founder.stop();
-
-        assertClosed(invited.configure(json -> {}).startWithoutWaiting(), ALONE);
-        founder.start();
-        assertThat(invited.awaitReady().get("/id").status()).isEqualTo(401);
-        ada.require(invited, "GET", "/id");
-
-        founder.kill();
-        Path lost = Files.move(founder.folder(), folder.resolve("lost"));
-        for (String file : List.of("service.json", "identity.json")) {
-            Files.copy(
-                    lost.resolve(file),
-                    Files.createDirectories(founder.folder()).resolve(file));
+        Program.signal("STOP", away.pid());
+        try {
+            String invitation = inviter.ctl("peers", "invite").expectSuccess().strip();
+            invited.bash("echo " + invitation + " | fold -w 50 | ipfs-cluster-service init --join -")
+                    .expectSuccess();
+            await(invited.configure(json -> {}).start(), "/allocations/bafkqaaib", "replication_factor_min");
+        } finally {
+            Program.signal("CONT", away.pid());
         }
-        assertClosed(founder.startWithoutWaiting(), ALONE);
-        // Two Raft members have no quorum without one of them.
-        if (consensus.equals("crdt")) {
-            founder.kill();
-            assertThat(founder.start("--bootstrap", invited.clusterAddress())
-                            .get("/id")
-                            .status())
-                    .isEqualTo(401);
-            ada.require(founder, "GET", "/id");
-        }
+        await(away, "/records/tables/invited-peers", invited.id());
+
+        // Without the inviter, the pin arrives only if its writer is trusted, and after a restart only by what is
+        // stored.
+        inviter.stop();
+        away.stop();
+        assertThat(invited.post("/pins/bafkqaaie").status()).isEqualTo(200);
+        await(away.start(), "/allocations/bafkqaaie", "replication_factor_min");
+        assertThat(away.ctl("peers", "distrust", invited.id()).expectSuccess()).contains("no longer trusted");
     }
 }

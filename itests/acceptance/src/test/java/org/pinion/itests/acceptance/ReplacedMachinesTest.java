@@ -17,7 +17,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,22 +38,42 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
-/** No machine is special: members, policy, users and the key of a site outlive each machine, and with a backup all of them. */
+/**
+ * No machine is special: members, policy, users, webhooks and the key of a site outlive each machine, and with a backup and the
+ * recovery secret all of them. No peer is ever open to a client without a token.
+ */
 @Extended
 class ReplacedMachinesTest {
+    private static final String RECOVERY_SECRET = "CLUSTER_RECOVERY_SECRET";
+    private static final String WRONG_SECRET = "ab".repeat(32);
+    private static final String WEBHOOK_PATH = "/hunter2";
+
     @TempDir
     Path folder;
 
     private final AnonymousClient anonymous = new AnonymousClient();
     private final Map<TestPeer, Integer> gatewayPorts = new HashMap<>();
     private final List<TestPeer> members = new ArrayList<>();
+    private HttpServer receiver;
     private TokenClient admin;
     private TokenClient alice;
     private NodeContent notes;
     private String site;
+    private String recoverySecret;
+
+    @BeforeEach
+    void receiveWebhooks() throws IOException {
+        receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
+        receiver.createContext(WEBHOOK_PATH, exchange -> {
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        receiver.start();
+    }
 
     @AfterEach
     void stopAll() {
+        receiver.stop(0);
         anonymous.close();
         gatewayPorts.keySet().forEach(TestPeer::close);
     }
@@ -57,47 +81,209 @@ class ReplacedMachinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
     void aClusterOutlivesAllItsMachinesAndStaysClosed(String consensus) throws Exception {
-        TestPeer first =
-                init("init", "--ipfs", "embedded", "--consensus", consensus).start();
+        TestPeer first = found(consensus).start();
         createUsers(first);
         anonymous.start();
-        invite(first, 2);
-        ctl(first, "config", "set", "cluster", "{\"replication_factor_min\":2,\"replication_factor_max\":2}");
-        addNotes(first);
-        site = publish(first, "first version");
-        String recoverySecret = ctl(first, "secret", "recovery");
+        TestPeer second = joinWhileTheInviterIsSilent(first);
+        fill(first);
 
-        for (int turn = 0; turn < 3; turn++) {
-            replaceOldest(turn != 1);
-            admin.require(members.get(0), "POST", "/ipfs/gc");
-            assertServes("first version");
+        TestPeer third = join(second);
+        members.remove(first);
+        first.kill();
+        if (consensus.equals("raft")) {
+            aMemberKeepsItsLogAfterItsFirstStart(third);
         }
-        assertThat(publish(members.get(2), "second version")).isEqualTo(site);
+        aFounderWithANewDiskIsClosedUntilItReachesAMember(first, consensus);
+        TestPeer fourth = join(second);
+        remove(first);
+        awaitHealthy();
+        assertServes("first version");
+        remove(second);
+        awaitHealthy();
+        assertServes("first version");
+        assertThat(publish(fourth, "second version")).isEqualTo(site);
         assertServes("second version");
 
-        String backup = folder.resolve("pins.jsonl").toString();
-        ctl(members.get(2), "state", "export", "--file", backup);
-        members.forEach(TestPeer::close);
-        members.clear();
-        TestPeer restored = init("init", "--ipfs", "embedded", "--consensus", consensus);
-        Path secretFile = Files.writeString(folder.resolve("recovery.txt"), recoverySecret);
-        restored.service("state", "import", "-f", "--recovery-secret-file", secretFile.toString(), backup)
-                .expectSuccess();
-        invite(restored.start(), 2);
-
-        assertThat(ctl(restored, "pin", "owners", notes.cid())).containsPattern("request +alice");
+        String export = folder.resolve("pins.jsonl").toString();
+        assertThat(fourth.ctl("state", "export", "--file", export).err()).contains("secrets recovery");
+        loseAllMachines();
+        // RaftRunbooksTest imports records into a running Raft cluster.
+        String backup = consensus.equals("crdt")
+                ? restoreWhileItRuns(found(consensus), export).toString()
+                : export;
+        loseAllMachines();
+        TestPeer restored = restoreBeforeItStarts(found(consensus), backup);
         // A backup has no blocks, so the content is added again.
-        addNotes(members.get(1));
-        assertThat(publish(members.get(2), "third version")).isEqualTo(site);
+        TestPeer last = join(restored);
+        addNotes(last);
+        assertThat(publish(last, "third version")).isEqualTo(site);
         assertServes("third version");
         assertThat(anonymous.admitted()).isEmpty();
     }
 
+    private TestPeer found(String consensus) {
+        return init("init", "--ipfs", "embedded", "--consensus", consensus);
+    }
+
+    private void fill(TestPeer peer) throws Exception {
+        ctl(peer, "config", "set", "cluster", "{\"replication_factor_min\":2,\"replication_factor_max\":2}");
+        ctl(peer, "config", "set", "maintenance.trash.retention", "77h");
+        admin.require(
+                peer,
+                "POST",
+                "/webhooks/ci?url=http://127.0.0.1:" + receiver.getAddress().getPort() + WEBHOOK_PATH);
+        addNotes(peer);
+        site = publish(peer, "first version");
+        recoverySecret = ctl(peer, "secret", "recovery");
+    }
+
+    private TestPeer joinWhileTheInviterIsSilent(TestPeer inviter) throws Exception {
+        Program.Result invitation = inviter.with("CLUSTER_TOKEN", admin.token()).ctl("peers", "invite");
+        String word = invitation.expectSuccess().strip();
+        assertThat(word).matches("pinion1_\\w+");
+        assertThat(invitation.err()).contains("init --join INVITATION");
+        TestPeer invited = init("init", "--join", word);
+        TestPeer late = new TestPeer("late", folder.resolve("late"));
+        assertThat(late.service("init", "--join", word).err()).contains("already used");
+        assertThat(late.folder()).doesNotExist();
+
+        assertClosedWhileSilent(invited, List.of(inviter));
+
+        invited.awaitReady();
+        awaitMembers();
+        return invited;
+    }
+
+    private TestPeer join(TestPeer inviter) {
+        TestPeer invited = init(Map.of("CLUSTER_INVITATION", ctl(inviter, "peers", "invite")), "init")
+                .start();
+        awaitMembers();
+        return invited;
+    }
+
+    /** Without this member the cluster has no quorum, so it cannot join again. */
+    private void aMemberKeepsItsLogAfterItsFirstStart(TestPeer invited) {
+        assertThat(invited.stop()).isZero();
+        assertThat(invited.folder().resolve("pinion/join")).doesNotExist();
+        invited.start();
+        await("the restarted peer writes", () -> {
+            admin.require(invited, "POST", "/quotas/alice?pins=10");
+            return "";
+        });
+    }
+
+    private void aFounderWithANewDiskIsClosedUntilItReachesAMember(TestPeer founder, String consensus)
+            throws Exception {
+        Path lost = Files.move(founder.folder(), folder.resolve("lost"));
+        for (String file : List.of("service.json", "identity.json")) {
+            Files.copy(
+                    lost.resolve(file),
+                    Files.createDirectories(founder.folder()).resolve(file));
+        }
+
+        assertClosedWhileSilent(founder, members);
+
+        // A Raft member without its log has to be added again, as RaftRunbooksTest does.
+        if (consensus.equals("crdt")) {
+            founder.kill();
+            founder.start("--bootstrap", members.get(0).clusterAddress());
+            admin.require(founder, "GET", "/id");
+        }
+        founder.kill();
+    }
+
+    private void assertClosedWhileSilent(TestPeer starting, List<TestPeer> others) throws Exception {
+        others.forEach(other -> Program.signal("STOP", other.pid()));
+        try {
+            JoiningTest.assertClosed(starting.startWithoutWaiting(), "has not reached a member");
+        } finally {
+            others.forEach(other -> Program.signal("CONT", other.pid()));
+        }
+    }
+
+    private void loseAllMachines() {
+        members.forEach(TestPeer::close);
+        members.clear();
+    }
+
+    /** Returns a scheduled backup of the restored peer. */
+    private Path restoreWhileItRuns(TestPeer peer, String export) throws Exception {
+        // It is a new cluster, and open until the import.
+        anonymous.ignore(peer);
+        peer.changeConfiguration(json -> json.withObject("/cluster/backup").put("interval", "1s"));
+        peer.start();
+        String[] command = {"state", "import", "--with-records", export};
+
+        assertThat(peer.with(RECOVERY_SECRET, WRONG_SECRET).ctl(command).out()).contains("does not belong");
+        assertThat(peer.get("/allocations").body()).isEmpty();
+        assertThat(peer.with(RECOVERY_SECRET, recoverySecret).ctl(command).err())
+                .contains("tokens are in force")
+                .doesNotContain("Warning");
+
+        assertRestored(peer);
+        long restored = System.currentTimeMillis();
+        Path backup = peer.folder().resolve("backups/pins.0.jsonl.gz");
+        await("a backup", () -> backup.toFile().lastModified() > restored ? "" : "not yet");
+        peer.stop();
+        return backup;
+    }
+
+    private TestPeer restoreBeforeItStarts(TestPeer peer, String backup) throws Exception {
+        assertThat(peer.service("state", "import", "-f", backup).err())
+                .contains("successfully imported", "Warning", RECOVERY_SECRET);
+        assertThat(peer.with(RECOVERY_SECRET, WRONG_SECRET)
+                        .service("state", "import", "-f", backup)
+                        .err())
+                .contains("does not belong");
+        Path file = Files.writeString(folder.resolve("recovery.txt"), recoverySecret + "\n");
+        peer.service("state", "import", "-f", "--recovery-secret-file", file.toString(), backup)
+                .expectSuccess();
+
+        assertRestored(peer.start());
+        return peer;
+    }
+
+    private void assertRestored(TestPeer peer) throws Exception {
+        await(
+                "the API is closed",
+                () -> Rest.send("GET", peer.apiPort(), "/allocations").status() == 401 ? "" : "open");
+        assertThat(ctl(peer, "pin", "owners", notes.cid()))
+                .containsPattern("request +alice")
+                .doesNotContain("operator");
+        await("the policy is applied", () -> {
+            String retention = ctl(peer, "config", "get", "maintenance.trash.retention");
+            return retention.contains("77h") ? "" : retention;
+        });
+        ctl(peer, "webhooks", "test", "ci");
+        Path page = Files.writeString(folder.resolve("page.txt"), "restored on " + peer.name());
+        assertThat(ctl(
+                        peer,
+                        "publish",
+                        "--quiet",
+                        "--name",
+                        "blog",
+                        "--ttl",
+                        "0s",
+                        "--rmin",
+                        "1",
+                        "--rmax",
+                        "1",
+                        page.toString()))
+                .isEqualTo(site);
+        assertThat(ctl(peer, "secret", "recovery")).isEqualTo(recoverySecret);
+        assertThat(peer.log()).doesNotContain(recoverySecret, WEBHOOK_PATH);
+    }
+
     private TestPeer init(String... command) {
+        return init(Map.of(), command);
+    }
+
+    private TestPeer init(Map<String, String> variables, String... command) {
         String name = "machine" + gatewayPorts.size();
         TestPeer peer = new TestPeer(name, folder.resolve(name));
         gatewayPorts.put(peer, TestPeer.freePort());
         members.add(peer);
+        variables.forEach(peer::with);
         peer.service(command).expectSuccess();
         return peer.configure(json -> {
             anonymous.watch(peer, json);
@@ -116,10 +302,7 @@ class ReplacedMachinesTest {
         alice = admin.create(peer, "alice", "own", "test");
     }
 
-    private void invite(TestPeer inviter, int count) {
-        for (int i = 0; i < count; i++) {
-            init("init", "--join", ctl(inviter, "peers", "invite")).start();
-        }
+    private void awaitMembers() {
         for (TestPeer peer : members) {
             for (String metric : List.of("ping", "freespace", "tag:group")) {
                 await(peer.name() + " can allocate to all members", () -> {
@@ -135,32 +318,40 @@ class ReplacedMachinesTest {
                         : anonymous.neverRefused().toString());
     }
 
-    private void replaceOldest(boolean dies) {
-        TestPeer old = members.remove(0);
-        TestPeer survivor = members.get(0);
-        if (dies) {
-            old.close();
-        }
-        invite(survivor, 1);
+    private void remove(TestPeer old) {
+        members.remove(old);
+        TestPeer newest = members.get(members.size() - 1);
         await("the new peer knows the old one", () -> {
-            String listed = ctl(members.get(2), "peers", "ls");
+            String listed = ctl(newest, "peers", "ls");
             return listed.contains(old.id()) ? "" : listed;
         });
-        ctl(survivor, "peers", "rm", old.name());
+        ctl(members.get(0), "peers", "rm", old.name());
         old.close();
         await("the old peer is forgotten", () -> {
-            String listed = ctl(members.get(2), "peers", "ls");
+            String listed = ctl(newest, "peers", "ls");
             return listed.contains(old.id()) ? listed : "";
         });
+    }
+
+    private void awaitHealthy() throws Exception {
+        TestPeer survivor = members.get(0);
         await("the cluster is healthy", () -> {
             Program.Result health = survivor.ctl("health", "cluster");
             return health.exitCode() == 0 ? "" : health.toString();
         });
         await("all pins have their copies", () -> ctl(survivor, "pin", "ls", "--under-replicated"));
+        admin.require(survivor, "POST", "/ipfs/gc");
     }
 
     private void addNotes(TestPeer peer) throws IOException {
-        notes = NodeContent.add(peer.with("CLUSTER_TOKEN", alice.token()), "alice's notes", "--wait");
+        // Not with --wait, which fails while a restored pin is still allocated to a lost machine too.
+        notes = NodeContent.add(peer.with("CLUSTER_TOKEN", alice.token()), "alice's notes");
+        for (TestPeer member : members) {
+            await(member.name() + " has pinned the notes", () -> {
+                String status = admin.require(member, "GET", "/pins/" + notes.cid() + "?local=true");
+                return status.contains("\"status\":\"pinned\"") ? "" : status;
+            });
+        }
     }
 
     private String publish(TestPeer peer, String text) throws IOException {
@@ -178,9 +369,10 @@ class ReplacedMachinesTest {
                     .asString()
                     .contains(notes.cid());
         }
-        String pin = admin.require(members.get(2), "POST", "/pins/bafkqaaic");
+        TestPeer newest = members.get(members.size() - 1);
+        String pin = admin.require(newest, "POST", "/pins/bafkqaaic");
         assertThat(new ObjectMapper().readTree(pin).path("allocations")).hasSize(2);
-        admin.require(members.get(2), "DELETE", "/pins/bafkqaaic");
+        admin.require(newest, "DELETE", "/pins/bafkqaaic");
     }
 
     private void awaitContent(TestPeer peer, String path, String text) {

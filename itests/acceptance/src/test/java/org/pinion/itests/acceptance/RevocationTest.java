@@ -45,7 +45,7 @@ import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Tokens and their revocation on three real peers: connected, across a partition, with a full disk, and after the import of an old backup. */
+/** Tokens and their revocation on real peers: connected, across a partition, with a full disk, and after the import of an old backup. */
 @Extended
 class RevocationTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -101,7 +101,7 @@ class RevocationTest {
             folder = temporary;
             peers = raft
                     ? RaftPeers.of(3, folder, RaftPeers::impatient)
-                    : new RaftPeers(TestCluster.of(3, folder, json -> {}).peers());
+                    : new RaftPeers(TestCluster.of(2, folder, json -> {}).peers());
             full = peers.all().get(1);
             disk = SmallDisk.mount(Files.createDirectory(folder.resolve("disk")), 120);
             disk.ifPresent(small -> full.changeConfiguration(json -> json.putObject("datastore")
@@ -109,7 +109,8 @@ class RevocationTest {
                     .put("folder", small.folder().toString())));
             peers.behind(links).start();
             writer = raft ? peers.leader(full) : peers.all().get(0);
-            cutOff = peers.besides(writer, full);
+            // CRDT needs no third peer for a quorum.
+            cutOff = raft ? peers.besides(writer, full) : full;
             healthy = peers.besides(cutOff, full);
 
             admin = firstAdministrator(writer);
@@ -139,7 +140,7 @@ class RevocationTest {
         @Test
         @Order(1)
         void aRevocationReachesConnectedPeersAndAPartitionedOneWhenItReturns() throws Exception {
-            TestPeer connected = peers.besides(writer, cutOff);
+            TestPeer connected = raft ? peers.besides(writer, cutOff) : writer;
             admin.require(connected, "DELETE", "/tokens/ci");
             peers.all().forEach(peer -> ci.awaitAnswer(peer, REVOKED, Duration.ofSeconds(10)));
 

@@ -20,17 +20,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
@@ -38,7 +42,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
- * Three peers are replaced by a newer version, one after the other, while clients go on pinning. They keep their users,
+ * The peers of a cluster are replaced by a newer version, one after the other, while clients go on pinning. They keep their users,
  * requests, names and trash.
  */
 class UpgradeTest {
@@ -55,6 +59,7 @@ class UpgradeTest {
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean done = new AtomicBoolean();
+    private final AtomicInteger numbers = new AtomicInteger();
     private TokenClient admin;
 
     @Test
@@ -77,11 +82,15 @@ class UpgradeTest {
 
     private void upgradeFrom(Path earlier, boolean raft) throws Exception {
         List<TestPeer> peers = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
+        // Raft needs two peers for a quorum while the third restarts.
+        for (int i = 0; i < (raft ? 3 : 2); i++) {
             peers.add(new TestPeer("peer" + i, folder.resolve("peer" + i))
                     .of(earlier)
                     .init(TestCluster.SECRET, TeamContent::configure));
         }
+        // The lowest ID runs the shared jobs. It is upgraded first under CRDT and last under Raft.
+        Comparator<TestPeer> byId = Comparator.comparing(peer -> PeerId.parse(peer.id()));
+        peers.sort(raft ? byId.reversed() : byId);
         if (raft) {
             peers.forEach(peer -> peer.changeConfiguration(RaftPeers::underRaft));
             RaftPeers.setInitialPeerset(peers);
@@ -90,31 +99,18 @@ class UpgradeTest {
             cluster.start();
             TeamContent team = new TeamContent(peers);
             admin = team.admin();
-            List<Thread> clients = new ArrayList<>();
-            for (int i = 0; i < cluster.peers().size(); i++) {
-                int first = i;
-                Thread client = new Thread(() -> pin(cluster.peers(), first));
-                client.start();
-                clients.add(client);
-            }
             String oldVersion = version(peers.get(0));
-            for (TestPeer peer : cluster.peers()) {
-                awaitMorePins(cluster);
-                assertThat(peer.stop()).isZero();
-                awaitMorePins(cluster);
-                peer.of(Program.distribution()).start();
-                cluster.awaitAllPeersSeenBy(peer, () -> admin.require(peer, "GET", "/peers"));
-                if (peer == peers.get(0) && !earlier.equals(Program.distribution())) {
-                    assertThat(version(peer)).isNotEqualTo(oldVersion);
-                    assertThat(peer.ctl("peers", "ls", "--enc=table").expectSuccess())
-                            .as("the list tells the upgraded peer from the others")
-                            .contains(oldVersion, version(peer));
-                }
+            TestPeer first = peers.get(0);
+            upgradeWhileClientsPin(cluster, first);
+            if (!earlier.equals(Program.distribution())) {
+                assertThat(version(first)).isNotEqualTo(oldVersion);
+                assertThat(first.ctl("peers", "ls", "--enc=table").expectSuccess())
+                        .as("the list tells the upgraded peer from the others")
+                        .contains(oldVersion, version(first));
+                new MixedReleasesScenario(cluster, admin).check(peers.get(peers.size() - 1), first);
             }
-            awaitMorePins(cluster);
-            done.set(true);
-            for (Thread client : clients) {
-                client.join();
+            for (TestPeer peer : peers.subList(1, peers.size())) {
+                upgradeWhileClientsPin(cluster, peer);
             }
 
             assertThat(refused).as("answers that no client would try again").isEmpty();
@@ -133,8 +129,27 @@ class UpgradeTest {
             }
             team.assertUsersAndTrashOn(peers);
             team.assertStoredOn(peers);
+        }
+    }
+
+    private void upgradeWhileClientsPin(TestCluster cluster, TestPeer peer) throws InterruptedException {
+        done.set(false);
+        List<Thread> clients = IntStream.range(0, 3)
+                .mapToObj(client -> new Thread(() -> pin(cluster.peers(), client)))
+                .toList();
+        clients.forEach(Thread::start);
+        try {
+            awaitMorePins(cluster);
+            assertThat(peer.stop()).isZero();
+            awaitMorePins(cluster);
+            peer.of(Program.distribution()).start();
+            cluster.awaitAllPeersSeenBy(peer);
+            awaitMorePins(cluster);
         } finally {
             done.set(true);
+            for (Thread client : clients) {
+                client.join();
+            }
         }
     }
 
@@ -153,8 +168,9 @@ class UpgradeTest {
 
     /** One client: it goes to the next peer when one does not answer, or says that it cannot now, and tries the pin again. */
     private void pin(List<TestPeer> peers, int first) {
-        int peer = first;
-        for (int number = 0; !done.get(); number++) {
+        int peer = first % peers.size();
+        while (!done.get()) {
+            int number = numbers.getAndIncrement();
             String name = "client-" + first + "-" + number;
             while (!done.get() && !isPinned(peers.get(peer), first, number, name)) {
                 peer = (peer + 1) % peers.size();

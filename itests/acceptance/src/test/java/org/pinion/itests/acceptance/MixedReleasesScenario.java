@@ -14,7 +14,6 @@
 package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -22,84 +21,73 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A peer of the last release beside one of this release: they answer each other's queries, and the shared jobs get done. */
-@Extended
-class MixedReleasesTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+final class MixedReleasesScenario {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Each asks the other peer, or reads rows that it wrote. */
     private static final String REPORTS =
-            "/audit /audit/status /denylist /gc/status /names /names/blog/versions /placement /quotas"
+            "/audit?limit=0 /audit/status /denylist /gc/status /names /names/blog/versions /placement /quotas"
                     + " /rebalance /rebalance/plan /records/tables /repair /requests?user=alice /scrub /secret /trash /usage /users /webhook-deliveries";
 
     private final List<String> deliveries = new CopyOnWriteArrayList<>();
+    private final TestCluster cluster;
+    private final TokenClient admin;
 
-    @TempDir
-    private Path folder;
+    /** The cluster has a {@link TeamContent}, and nobody else writes to it meanwhile. */
+    MixedReleasesScenario(TestCluster cluster, TokenClient admin) {
+        this.cluster = cluster;
+        this.admin = admin;
+    }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void bothReleasesGiveTheSameReportsAndShareTheWork(int rankOfTheEarlier) throws Exception {
-        String earlier = System.getenv("PINION_EARLIER");
-        assumeTrue(earlier != null, "PINION_EARLIER names no earlier distribution");
-        List<TestPeer> peers = Stream.of("a", "b")
-                .map(name -> new TestPeer(name, folder.resolve(name))
-                        .of(Path.of(earlier))
-                        .init(TestCluster.SECRET, TeamContent::configure))
-                .sorted(Comparator.comparing(peer -> PeerId.parse(peer.id())))
-                .toList();
-        TestPeer old = peers.get(rankOfTheEarlier);
-        TestPeer current = peers.get(1 - rankOfTheEarlier).of(Program.distribution());
+    void check(TestPeer old, TestPeer current) throws Exception {
         HttpServer receiver = receiver();
-        try (TestCluster cluster = TestCluster.of(peers)) {
-            cluster.start();
+        try {
             current.ctl(
                             "webhooks",
                             "add",
                             "ci",
                             "http://127.0.0.1:" + receiver.getAddress().getPort())
                     .expectSuccess();
-            TokenClient admin = new TeamContent(peers).admin();
             admin.require(current, "POST", "/denylist?rule=/ipns/blocked.example");
             admin.require(old, "POST", "/scrub/start");
-            Await.until("a webhook arrives", LIMIT, () -> deliveries.isEmpty() ? "none" : "", cluster::logs);
+            admin.require(current, "POST", "/pins/bafkqaaa");
+            await("a webhook arrives", () -> deliveries.isEmpty() ? "none" : "");
 
             for (String path : REPORTS.split(" ", -1)) {
-                Await.until(
-                        path + " is the same at both",
-                        LIMIT,
-                        () -> {
-                            Set<JsonNode> theirs = documents(admin.require(old, "GET", path));
-                            Set<JsonNode> ours = documents(admin.require(current, "GET", path));
-                            return !ours.isEmpty() && ours.equals(theirs) ? "" : theirs + "\n" + ours;
-                        },
-                        cluster::logs);
+                await(path + " is the same at both", () -> {
+                    Set<JsonNode> theirs = documents(admin.require(old, "GET", path));
+                    Set<JsonNode> ours = documents(admin.require(current, "GET", path));
+                    return !ours.isEmpty() && ours.equals(theirs) ? "" : theirs + "\n" + ours;
+                });
             }
             assertThat(current.ctl("jobs").expectSuccess()).doesNotContain("are unknown", "failing");
-            assertThat(admin.require(
-                            old, "POST", "/repair/peers/" + peers.get(0).id() + "/drain?wait=true"))
+            String controller = cluster.peers().stream()
+                    .map(peer -> PeerId.parse(peer.id()))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow()
+                    .toString();
+            assertThat(admin.require(old, "POST", "/repair/peers/" + controller + "/drain?wait=true"))
                     .contains("\"safe_to_remove\":true");
+            current.ctl("peers", "resume", controller).expectSuccess();
+            admin.require(current, "DELETE", "/webhooks/ci");
         } finally {
             receiver.stop(0);
         }
+    }
+
+    private void await(String what, Await.Condition condition) {
+        Await.until(what, RaftPeers.LIMIT, condition, cluster::logs);
     }
 
     private HttpServer receiver() throws IOException {
