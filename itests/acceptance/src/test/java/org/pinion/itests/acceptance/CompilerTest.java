@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.Program;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** How a peer's code is compiled, as Java itself tells: its options say it in a roundabout way, which a release may end. */
@@ -49,16 +48,7 @@ class CompilerTest {
                 .toList();
     }
 
-    /** {@link AddCidsTest} checks the other value of the variable on its peer. */
-    @Test
-    void theQuickCompilerOptimisesHashingAndLittleElse() throws IOException {
-        try (TestPeer peer = new TestPeer("quick", folder.resolve("peer"))
-                .init(TestCluster.SECRET, json -> {})
-                .with("PINION_COMPILER", "quick")) {
-            assertHashingIsOptimisedAndMostOtherCodeHasLevel(peer.start(), "1");
-        }
-    }
-
+    /** {@link AddCidsTest} and {@link RestartTest} call this, each with a peer that has one of the two values of the variable. */
     static void assertHashingIsOptimisedAndMostOtherCodeHasLevel(TestPeer peer, String level) throws IOException {
         Path file = Files.write(peer.folder().resolve("zeros"), new byte[32 << 20]);
         peer.ctl("add", file.toString()).expectSuccess();

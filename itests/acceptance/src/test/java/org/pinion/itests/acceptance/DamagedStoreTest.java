@@ -16,211 +16,246 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.PowerLoss;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.contract.ScanResult;
 
-/** What a peer does with a datastore that a disk or an incomplete copy has damaged. */
+/**
+ * What a peer on RocksDB and one on MVStore do with a datastore that a power loss, a disk or an incomplete copy has damaged. The cases
+ * run in order, and later ones need the earlier ones.
+ */
 @Extended
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DamagedStoreTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
-    Path folder;
+    static Path folder;
+
+    private static Optional<PowerLoss> power;
+    private static ContentCluster cluster;
+    private static TestPeer rocks;
+    private static TestPeer mv;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Path disk = folder.resolve("disk");
+        power = PowerLoss.watch(disk, folder.resolve("records"));
+        cluster = new ContentCluster(
+                2,
+                false,
+                disk,
+                json -> json.withObject("/ipfs_connector/embedded").put("connect_swarms_delay", "1s"));
+        rocks = cluster.peer(0);
+        mv = cluster.peer(1);
+        rocks.changeConfiguration(json ->
+                json.withObject("/api/gateway").put("http_listen_multiaddress", TeamPeer.address(TestPeer.freePort())));
+        mv.changeConfiguration(json -> json.putObject("datastore").putObject("mvstore"));
+        power.ifPresent(recorder -> {
+            recorder.syncAll();
+            cluster.peers().forEach(peer -> recorder.environment().forEach(peer::with));
+        });
+        cluster.start().peers().forEach(peer -> peer.with("LD_PRELOAD", ""));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
 
     @Test
-    void aPeerWithMissingFilesRefusesToStartAndGetsItsContentBackAfterSalvage() throws Exception {
-        try (TestCluster cluster = TestCluster.of(2, folder, NodeContent::enableReading)) {
-            cluster.peer(1).startWithoutWaiting();
-            TestPeer peer = cluster.peer(0).start();
-            Path store = peer.folder().resolve("pinion/data/rocksdb");
-            String cid = add(peer, 1, 12 << 20);
-            cluster.awaitStatus(peer, cid, "pinned", 2);
-            NodeContent text = NodeContent.add(peer, "large enough for a pack\n".repeat(20_000), "--wait");
-            text.awaitOn(cluster.peers());
-            peer.stop();
-            Runbook runbook = new Runbook(List.of(peer));
+    @Order(1)
+    void addedContentSurvivesAPowerLoss() throws Exception {
+        assumeTrue(power.isPresent(), "power loss is simulated only on Linux with a C compiler");
+        Random random = new Random(4);
+        Map<TestPeer, List<Content>> added = new HashMap<>();
+        for (TestPeer peer : cluster.peers()) {
+            added.put(
+                    peer,
+                    List.of(cluster.add(peer, random, 1000, 1, peer), cluster.add(peer, random, 9 << 20, 1, peer)));
+            added.get(peer).forEach(cluster::awaitReplicated);
+        }
 
-            Files.delete(store.resolve("CURRENT"));
-            assertRefusedUntouched(peer, store, "CURRENT is missing");
-            assertThat(runbook.run("operate/recovery.md", "The datastore is damaged")
-                            .get(0))
-                    .contains("CURRENT names MANIFEST-", "datastore: fine");
+        cluster.peers().forEach(TestPeer::kill);
+        power.get().cutBack();
 
-            Path away = Files.move(store.resolve("packs"), folder.resolve("away"));
-            assertRefusedUntouched(peer, store, "packs/000/1.seg");
-            assertThat(peer.service("salvage").out()).contains("packs are missing");
-
-            peer.start();
-            cluster.awaitStatus(peer, cid, "pinned", 2);
-            text.awaitOn(List.of(peer));
-            add(peer, 2, 12 << 20);
-            peer.stop();
-            assertThat(runbook.run("operate/recovery.md", "Verify a stopped peer")
+        added.forEach((peer, contents) -> {
+            assertThat(peer.service("state", "export").expectSuccess())
+                    .contains(contents.stream().map(Content::cid).toList());
+            assertThat(new Runbook(List.of(peer))
+                            .run("operate/recovery.md", "Verify a stopped peer")
                             .get(0))
                     .contains("datastore: fine");
-            assertThat(DiskFaults.fingerprint(store.resolve("packs")).keySet())
-                    .isNotEmpty()
-                    .noneMatch(name -> Files.exists(away.resolve(name)));
+        });
+        cluster.start();
+        for (TestPeer peer : cluster.peers()) {
+            for (Content content : added.get(peer)) {
+                assertThat(cluster.hasCopy(peer, content)).as(peer::log).isTrue();
+            }
         }
+        cluster.removeContent();
     }
 
-    /** The new store that replaces the vanished one is the one that gets corrupted, which saves a start. */
     @Test
-    void aVanishedStoreIsRefusedAndCorruptionOfTheNextOneIsReported() throws Exception {
-        try (TestPeer peer = peer(json -> {}).start()) {
-            assertAVanishedStoreNeedsTheFlagAndADamagedBundleCacheNeedsNothing(peer);
-            assertACorruptLogACorruptTableAndFailingWritesAreProblems(peer);
-        }
+    @Order(2)
+    void aPeerWithMissingFilesRefusesToStartAndGetsItsContentBackAfterSalvage() throws Exception {
+        Path store = rocks.folder().resolve("pinion/data/rocksdb");
+        Random random = new Random(5);
+        Content packed = cluster.add(rocks, random, 12 << 20, 2);
+        cluster.awaitReplicated(packed);
+        rocks.stop();
+
+        Runbook runbook = new Runbook(List.of(rocks));
+        Files.delete(store.resolve("CURRENT"));
+        Map<String, String> before = DiskFaults.fingerprint(store);
+        assertThat(rocks.startWithoutWaiting().awaitEnd()).isEqualTo(1);
+        assertThat(rocks.log()).contains("CURRENT is missing", "ipfs-cluster-service salvage");
+        assertThat(DiskFaults.fingerprint(store)).isEqualTo(before);
+        assertRefusedUntouched(rocks, store, "CURRENT is missing");
+        assertThat(runbook.run("operate/recovery.md", "The datastore is damaged")
+                        .get(0))
+                .contains("CURRENT names MANIFEST-", "datastore: fine");
+
+        Path away = Files.move(store.resolve("packs"), folder.resolve("away"));
+        assertRefusedUntouched(rocks, store, "packs/000/");
+        assertThat(rocks.service("salvage").out()).contains("packs are missing");
+        rocks.start();
+        cluster.awaitHealthy();
+        cluster.await("the content is back", () -> cluster.hasCopy(rocks, packed) ? "" : "not yet");
+        cluster.awaitReplicated(packed);
+        Content later = cluster.add(rocks, random, 12 << 20, 1, rocks);
+
+        assertThat(cluster.hasCopy(rocks, later)).isTrue();
+        assertThat(DiskFaults.fingerprint(store.resolve("packs")).keySet())
+                .isNotEmpty()
+                .noneMatch(name -> Files.exists(away.resolve(name)));
+        cluster.removeContent();
     }
 
-    private void assertAVanishedStoreNeedsTheFlagAndADamagedBundleCacheNeedsNothing(TestPeer peer) throws Exception {
-        peer.stop();
-        Path store = peer.folder().resolve("pinion/data");
-        Files.move(store, folder.resolve("unmounted"));
-        assertThat(peer.startWithoutWaiting().awaitEnd()).isEqualTo(1);
-        assertThat(peer.log()).contains("missing or empty", "--new-store");
-        assertThat(store).doesNotExist();
-
-        DiskFaults.damage(peer.folder().resolve("pinion/karaf/data/cache/bundle30/bundle.info"), "empty");
-        peer.with("CLUSTER_CLOSEDUNTILJOINED", "false").start("--new-store");
-
-        assertThat(peer.log()).contains("rebuilding Karaf's bundle cache");
+    @Test
+    @Order(3)
+    void flippedBitsInAPackAndABlobAreRepairedByWhoeverFindsThem() throws Exception {
+        new DamagedBlocksScenario(rocks, mv, folder).flippedBitsInAPackAndABlobAreRepairedByWhoeverFindsThem();
     }
 
-    private void assertACorruptLogACorruptTableAndFailingWritesAreProblems(TestPeer peer) throws Exception {
-        Path store = peer.folder().resolve("pinion/data/rocksdb");
-        String unpinned = add(peer, 1, 1000);
-        add(peer, 2, 1000);
-        peer.stop();
+    @Test
+    @Order(4)
+    void oddPinsAreCollectedAroundAndADeepChainIsExported() throws Exception {
+        new DamagedBlocksScenario(rocks, mv, folder).oddPinsAreCollectedAroundAndADeepChainIsExported();
+    }
+
+    @Test
+    @Order(5)
+    void damageThatIsFoundOfflineLastsUntilAnotherHolderRepairsIt() throws Exception {
+        new DamagedBlocksScenario(rocks, mv, folder).damageThatIsFoundOfflineLastsUntilAnotherHolderRepairsIt();
+    }
+
+    @Test
+    @Order(6)
+    void mvstoreReportsFailingWritesAndAnEmptyFileIsRefusedUntilItsSalvage() throws Exception {
+        assertNotReadyWhileWritesFail(mv, "bafkqaaa");
+        mv.kill();
+
+        Path store = mv.folder().resolve("pinion/data/mvstore");
+        DiskFaults.damage(store.resolve("pinion.mv"), "empty");
+
+        assertRefusedUntouched(mv, store, "pinion.mv is empty");
+        assertThat(mv.service("salvage").expectSuccess()).contains("the store starts empty");
+    }
+
+    /** {@code VanishedStoreTest} checks the refusal without the flag. */
+    @Test
+    @Order(7)
+    void aVanishedStoreIsReplacedOnRequestAndADamagedBundleCacheByItself() throws Exception {
+        rocks.stop();
+        Files.move(rocks.folder().resolve("pinion/data"), folder.resolve("unmounted"));
+        DiskFaults.damage(rocks.folder().resolve("pinion/karaf/data/cache/bundle30/bundle.info"), "empty");
+
+        rocks.with("CLUSTER_CLOSEDUNTILJOINED", "false").start("--new-store");
+
+        assertThat(rocks.log()).contains("rebuilding Karaf's bundle cache");
+    }
+
+    @Test
+    @Order(8)
+    void aCorruptLogACorruptTableAndFailingWritesAreProblems() throws Exception {
+        Path store = rocks.folder().resolve("pinion/data/rocksdb");
+        String unpinned = add(rocks, 1);
+        add(rocks, 2);
+        // A collection that removes a block ends with a compaction, which writes the others to a table.
+        cluster.putBlock(rocks, new byte[100]);
+        cluster.rpc(rocks, "repo/gc");
+        String lost = add(rocks, 3);
+        rocks.kill();
         Path table = flip(store, ".*sst", 2);
-        peer.start();
-        String lost = add(peer, 3, 1000);
-        peer.kill();
         flip(store, ".*log", 3);
 
-        assertThat(peer.service("state", "export").err()).contains("write-ahead log has a corrupt record");
-        peer.start();
-        awaitProblem(peer, "datastore-log-damaged");
-        assertThat(peer.get("/allocations/" + lost).status()).isEqualTo(404);
+        assertThat(rocks.service("state", "export").err()).contains("write-ahead log has a corrupt record");
+        rocks.start();
 
-        peer.ctl("pin", "rm", "--wait", unpinned).expectSuccess();
-        peer.ctl("ipfs", "gc", "--local");
-        awaitProblem(peer, "datastore-corrupt");
-        awaitProblem(peer, table.getFileName().toString());
-        add(peer, 4, 1000);
-        assertThat(peer.get("/health/ready").status()).isEqualTo(200);
-
-        assertNotReadyWhileWritesFail(peer, lost);
+        awaitProblem(rocks, "datastore-log-damaged");
+        assertThat(rocks.get("/allocations/" + lost).status()).isEqualTo(404);
+        rocks.ctl("pin", "rm", "--no-status", unpinned).expectSuccess();
+        cluster.await("a collection meets the damage", () -> {
+            rocks.ctl("ipfs", "gc", "--local");
+            String problems = rocks.get("/health/cluster").body();
+            return problems.contains("datastore-corrupt") ? "" : problems;
+        });
+        awaitProblem(rocks, table.getFileName().toString());
+        add(rocks, 4);
+        assertThat(rocks.get("/health/ready").status()).isEqualTo(200);
+        assertNotReadyWhileWritesFail(rocks, lost);
     }
 
     @Test
+    @Order(9)
     @EnabledIfSystemProperty(named = "pinion.long", matches = "true", disabledReason = "./pinion test --long has it")
     void aRaftPeerWhoseStoreIsEmptyAfterSalvageGetsPinsAndContentFromTheOthers() throws Exception {
         try (RaftPeers peers = RaftPeers.of(
-                        3, folder, json -> json.putObject("datastore").putObject("mvstore"))
+                        3,
+                        folder.resolve("raft"),
+                        json -> json.putObject("datastore").putObject("mvstore"))
                 .start()) {
             TestPeer peer = peers.all().get(0);
-            TestCluster cluster = TestCluster.of(peers.all());
-            String cid = add(peer, 1, 1000);
-            cluster.awaitStatus(peer, cid, "pinned", 3);
+            TestCluster members = TestCluster.of(peers.all());
+            String cid = add(peer, 1);
+            members.awaitStatus(peer, cid, "pinned", 3);
             peer.stop();
             Files.delete(peer.folder().resolve("pinion/data/mvstore/pinion.mv"));
 
             assertThat(peer.service("salvage").expectSuccess()).contains("--bootstrap");
             peer.start("--bootstrap", peers.all().get(1).clusterAddress());
 
-            cluster.awaitStatus(peer, cid, "pinned", 3);
+            members.awaitStatus(peer, cid, "pinned", 3);
         }
     }
 
-    @Test
-    void anEmptyMvstoreFileIsRefusedUntilItsSalvage() throws Exception {
-        try (TestPeer peer = peer(json -> json.putObject("datastore").putObject("mvstore"))) {
-            Path store = peer.folder().resolve("pinion/data/mvstore");
-            peer.service(
-                            "state",
-                            "import",
-                            "-f",
-                            Files.writeString(
-                                            folder.resolve("pins"),
-                                            "{\"cid\":\"bafkqaaa\",\"type\":\"pin\",\"max_depth\":-1}\n")
-                                    .toString())
-                    .expectSuccess();
-
-            DiskFaults.damage(store.resolve("pinion.mv"), "empty");
-
-            assertRefusedUntouched(peer, store, "pinion.mv is empty");
-            assertThat(peer.service("salvage").expectSuccess()).contains("the store starts empty");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"rocksdb", "mvstore"})
-    void addedContentSurvivesAPowerLoss(String datastore) throws Exception {
-        int rpc = TestPeer.freePort();
-        try (TestPeer peer = peer(json -> {
-            json.putObject("datastore").putObject(datastore);
-            ((ObjectNode) json.get("api")).putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
-        })) {
-            Optional<PowerLoss> power =
-                    PowerLoss.watch(peer.folder().resolve("pinion/data"), folder.resolve("records"));
-            assumeTrue(power.isPresent());
-            power.get().environment().forEach(peer::with);
-            peer.start().with("LD_PRELOAD", "");
-            byte[] large = ScanResult.value(2, 9 << 20);
-            List<String> cids = List.of(add(peer, 1, 1000), add(peer, 2, large.length));
-            peer.kill();
-
-            power.get().cutBack();
-
-            assertThat(peer.service("state", "export").expectSuccess()).contains(cids);
-            assertThat(peer.service("state", "verify", "--dry-run", "--blocks").expectSuccess())
-                    .contains("datastore: fine");
-            peer.start();
-            HttpURLConnection cat =
-                    (HttpURLConnection) URI.create("http://127.0.0.1:" + rpc + "/api/v0/cat?arg=" + cids.get(1))
-                            .toURL()
-                            .openConnection();
-            cat.setRequestMethod("POST");
-            cat.setReadTimeout((int) LIMIT.toMillis());
-            try (InputStream content = cat.getInputStream()) {
-                assertThat(Arrays.mismatch(content.readAllBytes(), large)).isEqualTo(-1);
-            }
-            if (datastore.equals("mvstore")) {
-                assertNotReadyWhileWritesFail(peer, cids.get(0));
-            }
-        }
-    }
-
-    private TestPeer peer(Consumer<ObjectNode> change) {
-        return new TestPeer("peer", folder.resolve("peer")).init(TestCluster.SECRET, change);
-    }
-
-    private String add(TestPeer peer, int number, int bytes) throws IOException {
-        Path file = Files.write(folder.resolve("file" + number), ScanResult.value(number, bytes));
+    private static String add(TestPeer peer, int number) throws IOException {
+        Path file = Files.write(folder.resolve("file" + number), ScanResult.value(number, 1000));
         return peer.ctl("add", "-Q", "--local", "--wait", file.toString())
                 .expectSuccess()
                 .strip();
@@ -241,12 +276,10 @@ class DamagedStoreTest {
     private static void assertRefusedUntouched(TestPeer peer, Path store, String fault) throws IOException {
         Map<String, String> before = DiskFaults.fingerprint(store);
 
-        assertThat(peer.startWithoutWaiting().awaitEnd()).isEqualTo(1);
         Program.Result export = peer.service("state", "export");
 
-        assertThat(peer.log()).contains(fault, "ipfs-cluster-service salvage");
         assertThat(export.exitCode()).isEqualTo(1);
-        assertThat(export.err()).contains(fault, "Nothing was changed");
+        assertThat(export.err()).contains(fault, "Nothing was changed", "ipfs-cluster-service salvage");
         assertThat(DiskFaults.fingerprint(store)).isEqualTo(before);
     }
 

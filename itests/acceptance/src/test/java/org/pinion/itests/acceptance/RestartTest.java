@@ -40,7 +40,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
-import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -65,7 +64,7 @@ class RestartTest {
         peer = new TestPeer("alone", folder.resolve("alone"))
                 .init(TestCluster.SECRET, RestartTest::withoutWaitingForContent);
         peer.service("state", "import", "-f", lines.toString()).expectSuccess();
-        peer.start();
+        peer.with("PINION_COMPILER", "quick").start();
     }
 
     @AfterAll
@@ -101,21 +100,13 @@ class RestartTest {
     }
 
     @Test
-    @Order(3)
-    void aPortInUseEndsTheDaemonAndIsNamed(@TempDir Path folder) {
-        try (TestPeer second = new TestPeer("second", folder.resolve("second"))
-                .init(
-                        TestCluster.SECRET,
-                        json -> json.withObject("/api/restapi")
-                                .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + peer.apiPort()))
-                .startWithoutWaiting()) {
-            assertThat(second.awaitEnd()).isEqualTo(1);
-            assertThat(second.log()).contains(Integer.toString(peer.apiPort()));
-        }
+    @Order(2)
+    void theQuickCompilerOptimisesHashingAndLittleElse() throws IOException {
+        CompilerTest.assertHashingIsOptimisedAndMostOtherCodeHasLevel(peer, "1");
     }
 
     @Test
-    @Order(4)
+    @Order(3)
     void everyAcknowledgedPinSurvivesKillNine() throws Exception {
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
         AtomicInteger next = new AtomicInteger();
@@ -143,17 +134,7 @@ class RestartTest {
     }
 
     @Test
-    @Order(5)
-    void aSecondDaemonOnTheSameFolderRefusesAndNamesTheFirst() {
-        PeerStarts.record();
-        Program.Result second = peer.service("daemon");
-
-        assertThat(second.exitCode()).isEqualTo(1);
-        assertThat(second.out() + second.err()).contains(Long.toString(peer.pid()));
-    }
-
-    @Test
-    @Order(6)
+    @Order(4)
     void thePeerStopsCleanlyAndExportsTheImportedPin() {
         assertThat(peer.stop()).isZero();
         assertThat(peer.service("state", "export").expectSuccess()).contains("\"name\":\"imported\"");

@@ -67,8 +67,9 @@ class SecondProgramTest {
                         return peer.get("/health/ready").status() == 200 ? "" : "not ready";
                     },
                     () -> read(log));
-            assertThat(peer.service("daemon").err())
-                    .contains("someone else has the lock (process " + process.pid() + ")");
+            Program.Result second = peer.service("daemon");
+            assertThat(second.exitCode()).isEqualTo(1);
+            assertThat(second.err()).contains("someone else has the lock (process " + process.pid() + ")");
             assertThat(peer.service("shell", "-c", "cluster:id").expectSuccess())
                     .contains(peer.id());
             assertThat(peer.post("/pins/bafkqaaa").status()).isEqualTo(200);

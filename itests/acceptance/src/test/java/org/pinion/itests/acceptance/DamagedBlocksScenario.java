@@ -15,7 +15,6 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,10 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.car.CarWriter;
@@ -46,53 +41,27 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A peer on RocksDB and one on MVStore hold the same files, and bits flip on their disks. */
-@Extended
-class DamagedBlocksTest {
+final class DamagedBlocksScenario {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int MIB = 1 << 20;
 
-    @TempDir
-    static Path folder;
+    private final Path folder;
+    private final TestCluster cluster;
+    private final TestPeer rocks;
+    private final TestPeer mv;
+    private final int rpc;
+    private final int gateway;
 
-    private static TestCluster cluster;
-    private static TestPeer rocks;
-    private static TestPeer mv;
-    private static int rpc;
-    private static int gateway;
-
-    @BeforeAll
-    static void start() {
-        rpc = TestPeer.freePort();
-        gateway = TestPeer.freePort();
-        rocks = new TestPeer("rocks", folder.resolve("rocks")).init(TestCluster.SECRET, json -> {
-            connectSoon(json);
-            ObjectNode api = (ObjectNode) json.get("api");
-            api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
-            api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gateway);
-        });
-        mv = new TestPeer("mv", folder.resolve("mv")).init(TestCluster.SECRET, json -> {
-            connectSoon(json);
-            json.putObject("datastore").putObject("mvstore");
-        });
+    /** Both peers run, and the first has the Kubo RPC API and the gateway. */
+    DamagedBlocksScenario(TestPeer rocks, TestPeer mv, Path folder) {
+        this.folder = folder;
+        this.rocks = rocks;
+        this.mv = mv;
         cluster = TestCluster.of(List.of(rocks, mv));
-        cluster.peers().forEach(TestPeer::start);
-        Await.until(
-                "the peers see each other",
-                LIMIT,
-                () -> rocks.ctlJsonObjects("peers", "ls").size() == 2 ? "" : "not yet",
-                cluster::logs);
+        rpc = rocks.port("kuborpc");
+        gateway = rocks.port("gateway");
     }
 
-    private static void connectSoon(ObjectNode json) {
-        ((ObjectNode) json.at("/ipfs_connector/embedded")).put("connect_swarms_delay", "1s");
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
-
-    @Test
     void flippedBitsInAPackAndABlobAreRepairedByWhoeverFindsThem() throws Exception {
         byte[] content = random(1, 12 * MIB);
         String cid = add(content);
@@ -119,7 +88,6 @@ class DamagedBlocksTest {
         awaitRepair(cid);
     }
 
-    @Test
     void damageThatIsFoundOfflineLastsUntilAnotherHolderRepairsIt() throws Exception {
         byte[] small = random(2, 600);
         byte[] large = random(3, MIB);
@@ -157,7 +125,6 @@ class DamagedBlocksTest {
         assertThat(mv.log()).contains("pin " + largeCid + " is repaired");
     }
 
-    @Test
     void oddPinsAreCollectedAroundAndADeepChainIsExported() throws Exception {
         List<Block> chain = new ArrayList<>();
         for (int i = 0; i < 12_000; i++) {
@@ -184,12 +151,12 @@ class DamagedBlocksTest {
     }
 
     /** A collection that removes a block ends with a compaction, which writes all blocks to their files. */
-    private static void flushMemtables() throws Exception {
+    private void flushMemtables() throws Exception {
         String garbage = upload("block/put", random(0, 100)).replaceAll("(?s).*\"Key\":\"(\\w+)\".*", "$1");
         assertThat(rpc("repo/gc?stream-errors=true")).contains(garbage).doesNotContain("Error");
     }
 
-    private static void awaitRepair(String cid) {
+    private void awaitRepair(String cid) {
         Await.until(
                 "no peer has damage",
                 LIMIT,
@@ -208,7 +175,7 @@ class DamagedBlocksTest {
         return content;
     }
 
-    private static String add(byte[] content) throws IOException {
+    private String add(byte[] content) throws IOException {
         Path file = Files.write(folder.resolve("file"), content);
         String cid = rocks.ctl("add", "-Q", file.toString()).expectSuccess().strip();
         cluster.awaitStatus(rocks, cid, "pinned", 2);
@@ -236,15 +203,15 @@ class DamagedBlocksTest {
         assertThat(flipped).as("copies of the content in %s", kind).isPositive();
     }
 
-    private static byte[] download(String cid) throws IOException {
+    private byte[] download(String cid) throws IOException {
         return body(open(gateway, "/ipfs/" + cid));
     }
 
-    private static String rpc(String command) throws IOException {
+    private String rpc(String command) throws IOException {
         return new String(body(post(command)), StandardCharsets.UTF_8);
     }
 
-    private static String upload(String command, byte[] file) throws IOException {
+    private String upload(String command, byte[] file) throws IOException {
         HttpURLConnection request = post(command);
         request.setRequestProperty("Content-Type", "multipart/form-data; boundary=part");
         request.setDoOutput(true);
@@ -257,7 +224,7 @@ class DamagedBlocksTest {
         return new String(body(request), StandardCharsets.UTF_8);
     }
 
-    private static HttpURLConnection post(String command) throws IOException {
+    private HttpURLConnection post(String command) throws IOException {
         HttpURLConnection request = open(rpc, "/api/v0/" + command);
         request.setRequestMethod("POST");
         return request;
