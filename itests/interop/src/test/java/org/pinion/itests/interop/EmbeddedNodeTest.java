@@ -23,8 +23,8 @@ import org.junit.jupiter.api.TestClassOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One embedded node with Kubo, Helia and their clients. The groups of cases are nested here because top-level classes may run in
- * different JVMs, which could not share the peer.
+ * One embedded node with Kubo, Helia and their clients. The groups of cases are nested here, so that they take turns on its
+ * peer and on a second one beside Kubo.
  *
  * <p>Each group also runs alone. The first three expect a node without connections or an empty pin set, so they precede those
  * that leave some behind.
@@ -68,4 +68,12 @@ class EmbeddedNodeTest {
     @Nested
     @Order(7)
     class Codecs extends CodecComparison {}
+
+    @Nested
+    @Order(8)
+    class Names extends NamesWithKuboCases {}
+
+    @Nested
+    @Order(9)
+    class Publishing extends PublishingWithKuboCases {}
 }

@@ -19,19 +19,104 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestPeer;
 
-/** The embedded node and two Kubo daemons in a DHT of their own on loopback. */
+/** The embedded node as a server in a DHT with Kubo daemons on loopback. It is the only server in the first case. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SharedDhtTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
+    private static final String LISTEN = TeamPeer.address(TestPeer.freePort());
+
     @TempDir
-    Path folder;
+    static Path folder;
+
+    private static TestPeer peer;
+
+    @BeforeAll
+    static void start() {
+        Binaries.kubo(); // skips the class before it has started a peer
+        peer = new TestPeer("ours", folder.resolve("ours")).init("", json -> {
+            json.withObject("/cluster").put("secret", "");
+            json.withObject("/api/kuborpc").put("listen_multiaddress", TeamPeer.address(TestPeer.freePort()));
+            ObjectNode embedded = json.withObject("/ipfs_connector/embedded");
+            embedded.putArray("listen_multiaddresses").add(LISTEN);
+            embedded.putArray("routing_bootstrap");
+        });
+        peer.with("CLUSTER_EMBEDDED_ROUTING", "dhtserver").start();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (peer != null) {
+            peer.close();
+        }
+    }
+
+    private static String nodeId() throws IOException, InterruptedException {
+        return Rest.send("POST", peer.port("kuborpc"), "/api/v0/id")
+                .body()
+                .replaceAll("(?s).*\"ID\":\"([^\"]+)\".*", "$1");
+    }
+
+    private KuboNode client(String name, String server) throws IOException {
+        KuboNode kubo = new KuboNode(Binaries.kubo(), folder.resolve(name), config -> {
+            config.withObject("/Routing").put("Type", "dhtclient");
+            config.withArray("/Bootstrap").add(server);
+        });
+        try {
+            kubo.awaitReady();
+            String id = server.substring(server.lastIndexOf('/') + 1);
+            Await.until(
+                    name + " has the server in its routing table",
+                    Duration.ofSeconds(60),
+                    () -> kubo.ipfs("stats", "dht", "lan").contains(id) ? "" : "it has not",
+                    kubo::log);
+            return kubo;
+        } catch (RuntimeException | AssertionError e) {
+            kubo.close();
+            throw e;
+        }
+    }
+
+    @Test
+    @Order(1)
+    void namesResolveAfterThePublisherHasLeftAndTheServerHasRestarted() throws Exception {
+        String server = LISTEN + "/p2p/" + nodeId();
+        String first;
+        String second;
+        String ed25519Name;
+        String rsaName;
+        try (KuboNode publisher = client("publisher", server)) {
+            first = "/ipfs/" + publisher.add("first");
+            second = "/ipfs/" + publisher.add("second");
+            publisher.ipfs("name", "publish", first);
+            ed25519Name = publisher.ipfs("name", "publish", "-Q", second).strip();
+            // An RSA key does not fit into its name, so Kubo also stores it under /pk/.
+            publisher.ipfs("key", "gen", "--type=rsa", "--size=2048", "rsa");
+            rsaName = publisher
+                    .ipfs("name", "publish", "-Q", "--key=rsa", "--v1compat=false", first)
+                    .strip();
+        }
+        peer.stop();
+        peer.start();
+
+        try (KuboNode resolver = client("resolver", server)) {
+            assertThat(resolver.ipfs("name", "resolve", ed25519Name)).isEqualToIgnoringNewLines(second);
+            assertThat(resolver.ipfs("name", "resolve", rsaName)).isEqualToIgnoringNewLines(first);
+        }
+    }
 
     private KuboNode kubo(String name, String... known) throws IOException {
         return new KuboNode(Binaries.kubo(), folder.resolve(name), config -> {
@@ -44,23 +129,18 @@ class SharedDhtTest {
     }
 
     @Test
+    @Order(2)
     void eachSideFindsAndFetchesWhatTheOtherHas() throws Exception {
-        int port = TestPeer.freePort();
+
         try (KuboNode first = kubo("first")) {
             String address = first.ipfs("swarm", "addrs", "local", "--id")
                     .lines()
                     .findFirst()
                     .orElseThrow();
-            try (KuboNode second = kubo("second", address);
-                    TestPeer peer = new TestPeer("ours", folder.resolve("ours"))) {
-                peer.init("", json -> {
-                            ((ObjectNode) json.get("cluster")).put("secret", "");
-                            json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port);
-                            json.withArray("/ipfs_connector/embedded/routing_bootstrap")
-                                    .add(address);
-                        })
-                        .with("CLUSTER_EMBEDDED_ROUTING", "dhtserver")
-                        .start();
+            try (KuboNode second = kubo("second", address)) {
+                peer.reconfigure(json -> json.withArray("/ipfs_connector/embedded/routing_bootstrap")
+                        .add(address));
+
                 assertThat(peer.ctl("pin", "add", "--wait", second.add("only Kubo has it"))
                                 .expectSuccess())
                         .contains("PINNED");
@@ -68,8 +148,7 @@ class SharedDhtTest {
                 String ours = peer.ctlWithInput("only we have it", "add", "-Q", "-")
                         .expectSuccess()
                         .strip();
-                String id =
-                        Rest.send("POST", port, "/api/v0/id").body().replaceAll("(?s).*\"ID\":\"([^\"]+)\".*", "$1");
+                String id = nodeId();
                 Await.until(
                         "Kubo finds who has it",
                         LIMIT,

@@ -24,11 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A peer beside Kubo takes over a name of another Kubo node, publishes it through the DHT, and gives it back. */
-class PublishingWithKuboTest {
+abstract class PublishingWithKuboCases {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String OLD = "/ipfs/bafkqaalb";
 
@@ -57,15 +56,10 @@ class PublishingWithKuboTest {
             String address =
                     other.ipfs("id", "-f", "<addrs>").lines().findFirst().orElseThrow();
             try (KuboNode own = new KuboNode(Binaries.kubo(), folder.resolve("own"), config -> {
-                        config.withObject("/Routing").put("Type", "dhtserver");
-                        config.withArray("/Bootstrap").add(address);
-                    });
-                    TestPeer peer = new TestPeer("peer", folder.resolve("peer")).init(TestCluster.SECRET, json -> {
-                        json.withObject("/ipfs_connector").remove("embedded");
-                        json.withObject("/ipfs_connector/ipfshttp").put("node_multiaddress", own.apiAddress());
-                    })) {
-                own.awaitReady();
-                peer.start();
+                config.withObject("/Routing").put("Type", "dhtserver");
+                config.withArray("/Bootstrap").add(address);
+            })) {
+                TestPeer peer = SharedNode.beside(own.awaitReady().apiAddress());
                 Await.until(
                         "the nodes form a DHT",
                         LIMIT,

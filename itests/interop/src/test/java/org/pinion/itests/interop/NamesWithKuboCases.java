@@ -35,7 +35,7 @@ import org.pinion.itests.testkit.RunningNode;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Kubo resolves our names and we resolve Kubo's. Kubo's command line is the client of both nodes. */
-class NamesWithKuboTest {
+abstract class NamesWithKuboCases {
     private static final String A = "/ipfs/bafkqaalb";
     private static final String B = "/ipfs/bafkqaalc";
 
@@ -135,18 +135,12 @@ class NamesWithKuboTest {
 
     /** A peer without the embedded node gets records through its Kubo. */
     private void assertResolvesBeside(KuboNode kubo) {
-        try (TestPeer beside = new TestPeer("beside", folder.resolve("beside"))) {
-            beside.init("", json -> {
-                        json.withObject("/ipfs_connector").remove("embedded");
-                        json.withObject("/ipfs_connector/ipfshttp").put("node_multiaddress", kubo.apiAddress());
-                    })
-                    .start();
-            String name = ipfs(ours, "name", "publish", "-Q", "--key", "ed25519", A);
-            assertThat(beside.ctl("cat", "/ipns/" + name).expectSuccess()).isEqualTo("a");
-            assertThat(beside.ctl("cat", "/ipns/" + ipfs(ours, "key", "gen", "unused"))
-                            .toString())
-                    .contains("Kubo found no IPNS record: routing: not found");
-        }
+        TestPeer beside = SharedNode.beside(kubo.apiAddress());
+        String name = ipfs(ours, "name", "publish", "-Q", "--key", "ed25519", A);
+        assertThat(beside.ctl("cat", "/ipns/" + name).expectSuccess()).isEqualTo("a");
+        assertThat(beside.ctl("cat", "/ipns/" + ipfs(ours, "key", "gen", "unused"))
+                        .toString())
+                .contains("Kubo found no IPNS record: routing: not found");
     }
 
     /** A key that Kubo exported continues its name here, with a higher sequence. */
