@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,9 +68,11 @@ final class TestSummary {
         FAILED
     }
 
-    /** A test, or a container of tests such as a class, with the results of all its runs. */
+    /** A test, or a container of tests such as a class. */
     private static final class Node {
-        final Set<Status> results = EnumSet.noneOf(Status.class);
+        /** A test that began and has no result has failed. */
+        Status status = Status.FAILED;
+
         String id = "";
         String name = "";
         String testClass = "";
@@ -83,11 +84,11 @@ final class TestSummary {
         Duration duration = Duration.ZERO;
 
         boolean failed() {
-            return results.contains(Status.FAILED);
+            return status == Status.FAILED;
         }
 
         boolean ran() {
-            return failed() || results.contains(Status.SUCCESSFUL);
+            return status != Status.SKIPPED;
         }
     }
 
@@ -134,7 +135,10 @@ final class TestSummary {
         mergeStages();
     }
 
-    /** A test counts once. If one stage skips it and another runs it, it has run; if all skip it, the last one gives the reason. */
+    /**
+     * A test counts once. It has failed if any of its runs has, and it has run if any stage has run it. If all stages skip it, the last
+     * one gives the reason.
+     */
     private void mergeStages() {
         nodes.stream()
                 .filter(node -> node.isOutermostClass)
@@ -149,11 +153,11 @@ final class TestSummary {
     }
 
     private void readStage(Path log, String stage) throws IOException {
-        Map<String, Node> byId = new TreeMap<>();
+        List<Node> ofStage = new ArrayList<>();
         for (Path report : files(log.resolveSibling(stage), "open-test-report.xml")) {
-            readReport(report, byId);
+            readReport(report, ofStage);
         }
-        nodes.addAll(byId.values());
+        nodes.addAll(ofStage);
 
         Path exit = log.resolveSibling(stage + ".exit");
         String status = Files.exists(exit) ? String.join(" ", lines(exit)).strip() : "it was interrupted";
@@ -161,7 +165,7 @@ final class TestSummary {
             problems.add("stage " + stage + ": Maven exited with " + status + "; its output is in " + log);
         } else if (!status.equals("0")) {
             problems.add("stage " + stage + ": " + status);
-        } else if (byId.values().stream().noneMatch(node -> node.isTest || node.results.contains(Status.SKIPPED))) {
+        } else if (ofStage.stream().noneMatch(node -> node.isTest || !node.ran())) {
             problems.add("stage " + stage + " found no tests");
         }
     }
@@ -175,23 +179,20 @@ final class TestSummary {
         }
     }
 
-    /** A rerun writes another report, in which the test has the same unique id. */
-    private void readReport(Path report, Map<String, Node> byId) throws IOException {
+    private void readReport(Path report, List<Node> found) throws IOException {
         // Names and messages of tests can hold characters that XML forbids.
         String xml = new String(Files.readAllBytes(report), UTF_8)
                 .replaceAll("[\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f\\ufffe\\uffff]|&#(x[0-9a-fA-F]+|[0-9]+);", " ");
-        Map<String, Node> running = new HashMap<>();
         try {
             XMLStreamReader reader = XMLInputFactory.newDefaultFactory().createXMLStreamReader(new StringReader(xml));
-            readEvents(reader, byId, running);
+            readEvents(reader, found);
         } catch (XMLStreamException truncated) {
             problems.add("a report is incomplete, as after the death of its JVM: " + report);
         }
-        running.values().forEach(node -> node.results.add(Status.FAILED));
     }
 
-    private static void readEvents(XMLStreamReader xml, Map<String, Node> byId, Map<String, Node> running)
-            throws XMLStreamException {
+    private static void readEvents(XMLStreamReader xml, List<Node> found) throws XMLStreamException {
+        Map<String, Node> running = new HashMap<>();
         String event = "";
         String name = "";
         Instant started = Instant.EPOCH;
@@ -210,7 +211,8 @@ final class TestSummary {
                 }
                 case "uniqueId" -> {
                     String id = xml.getElementText();
-                    node = byId.computeIfAbsent(id, key -> new Node());
+                    node = new Node();
+                    found.add(node);
                     node.id = id;
                     Matcher testClass = CLASS_IN_ID.matcher(id);
                     node.name = name;
@@ -223,15 +225,14 @@ final class TestSummary {
                 case "type" -> node.isTest = xml.getElementText().contains("TEST");
                 case "finished" -> {
                     node = running.remove(xml.getAttributeValue(null, "id"));
-                    node.duration = node.duration.plus(Duration.between(node.started, time(xml)));
+                    node.duration = Duration.between(node.started, time(xml));
                 }
                 case "result" ->
-                    node.results.add(
-                            switch (xml.getAttributeValue(null, "status")) {
-                                case "SUCCESSFUL" -> Status.SUCCESSFUL;
-                                case "SKIPPED", "ABORTED" -> Status.SKIPPED;
-                                default -> Status.FAILED;
-                            });
+                    node.status = switch (xml.getAttributeValue(null, "status")) {
+                        case "SUCCESSFUL" -> Status.SUCCESSFUL;
+                        case "SKIPPED", "ABORTED" -> Status.SKIPPED;
+                        default -> Status.FAILED;
+                    };
                 case "reason", "throwable" -> node.reason = message(xml.getElementText());
                 default -> {}
             }
@@ -272,9 +273,7 @@ final class TestSummary {
 
     private void printCount(String what, int count, String budget) {
         System.out.printf("%6s    %s%s%n", count, what, budget == null ? "" : ", of a budget of " + budget);
-        // The rerun of a flaky test starts its peers again.
-        boolean hasReruns = nodes.stream().anyMatch(node -> node.failed() && node.results.contains(Status.SUCCESSFUL));
-        if (budget != null && count > Integer.parseInt(budget) && !hasReruns) {
+        if (budget != null && count > Integer.parseInt(budget)) {
             problems.add(count + " " + what + " exceed the budget of " + budget + "; docs/extend/testing.md says how to share them");
         }
     }
@@ -295,13 +294,12 @@ final class TestSummary {
     /** Returns whether the run is green. */
     private boolean print(List<String> allowed) {
         List<Node> failed = new ArrayList<>();
-        List<Node> flaky = new ArrayList<>();
         List<Node> skipped = new ArrayList<>();
         int passed = 0;
         for (Node node : nodes) {
             if (node.failed()) {
-                (node.results.contains(Status.SUCCESSFUL) ? flaky : failed).add(node);
-            } else if (node.results.contains(Status.SKIPPED)) {
+                failed.add(node);
+            } else if (!node.ran()) {
                 skipped.add(node);
             } else if (node.isTest) {
                 passed++;
@@ -309,18 +307,16 @@ final class TestSummary {
         }
         System.out.println("\nTest summary");
         printSkips(skipped, allowed);
-        flaky.forEach(node -> System.out.println("  FLAKY " + shortened(node.name + ": " + node.reason)));
         failed.forEach(node -> System.out.println("  FAILED " + shortened(node.name + ": " + node.reason)));
         problems.forEach(problem -> System.out.println("  PROBLEM " + problem));
 
         boolean green = failed.isEmpty() && problems.isEmpty();
         long classes = skipped.stream().filter(node -> node.isClass).count();
         System.out.printf(
-                "%s: %s passed, %s failed, %s flaky, %s skipped%s%n",
+                "%s: %s passed, %s failed, %s skipped%s%n",
                 green ? "GREEN" : "RED",
                 passed,
                 failed.size(),
-                flaky.size(),
                 skipped.size(),
                 classes == 0 ? "" : " (whole classes among them: " + classes + ")");
         return green;

@@ -20,10 +20,10 @@ forget_stages() {
     rm -rf "$reports"
 }
 
-# expect_test_classes: the summary then fails unless the reports have every test class of the project.
+# expect_test_classes: the summary then fails unless the reports have every test class of the project. Needs build.sh.
 expect_test_classes() {
     mkdir -p "$reports"
-    sed -n 's,.*<module>\(.*\)</module>.*,\1/src/test/java,p' pom.xml | while read -r sources; do
+    modules | sed 's,$,/src/test/java,' | while read -r sources; do
         [ ! -d "$sources" ] || grep -rLE --include='*Test.java' '^(public )?(abstract class|interface) ' "$sources" || true
     done | sed 's,.*/src/test/java/,,; s,\.java$,,; s,/,.,g' >"$reports/expected-classes.txt"
 }

@@ -17,9 +17,6 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.time.Instant;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
@@ -35,19 +32,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 @Tag("extended")
 @ExtendWith(Extended.Condition.class)
 @interface Extended {
-    /** Enables the test when either form is requested, until {@code pinion.deadline} in seconds since 1970. */
+    /** Enables the test when either form is requested. */
     final class Condition implements ExecutionCondition {
-        /** A test that has failed is run again in the same JVM, and would count as failed if that run were skipped. */
-        private static final Set<String> STARTED = ConcurrentHashMap.newKeySet();
-
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-            if (Instant.now().getEpochSecond() <= Long.getLong("pinion.deadline", Long.MAX_VALUE)) {
-                STARTED.add(context.getUniqueId());
-            } else if (!STARTED.contains(context.getUniqueId())) {
-                return ConditionEvaluationResult.disabled(
-                        "NOT RUN, because this machine has used up PINION_CI_MINUTES");
-            }
             return Boolean.getBoolean("pinion.extended") || Boolean.getBoolean("pinion.long")
                     ? ConditionEvaluationResult.enabled("requested")
                     : ConditionEvaluationResult.disabled(

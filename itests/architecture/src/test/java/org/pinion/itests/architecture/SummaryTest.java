@@ -71,7 +71,7 @@ class SummaryTest {
 
         assertThat(summary().expectSuccess())
                 .contains("skipped 1: takes minutes (", "skipped 2: no Kubo; set KUBO_BIN (", "AbortedAsAWhole")
-                .endsWith("GREEN: 1 passed, 0 failed, 0 flaky, 3 skipped (whole classes among them: 1)\n");
+                .endsWith("GREEN: 1 passed, 0 failed, 3 skipped (whole classes among them: 1)\n");
     }
 
     @Test
@@ -88,14 +88,14 @@ class SummaryTest {
     }
 
     @Test
-    void aTestThatPassesItsRerunIsFlakyAndCountsOnce() throws IOException {
+    void aTestThatFailedOnceFailsTheRunEvenIfItPassesLater() throws IOException {
         FailsOnce.runs = 0;
         stage("0", "", FailsOnce.class);
         stage("0", "", FailsOnce.class);
 
-        assertThat(summary().expectSuccess())
-                .containsPattern("FLAKY .*FailsOnce > racy\\(\\): .*first run")
-                .endsWith("GREEN: 0 passed, 0 failed, 1 flaky, 0 skipped\n");
+        assertThat(red())
+                .containsPattern("FAILED .*FailsOnce > racy\\(\\): .*first run")
+                .endsWith("RED: 0 passed, 1 failed, 0 skipped\n");
     }
 
     @Test
@@ -103,7 +103,7 @@ class SummaryTest {
         stage("0", "", Passes.class, Fails.class, FailsToSetUp.class);
         stage("0", "", Fails.class);
 
-        assertThat(red()).contains("wrong", "no port").endsWith("RED: 1 passed, 2 failed, 0 flaky, 0 skipped\n");
+        assertThat(red()).contains("wrong", "no port").endsWith("RED: 1 passed, 2 failed, 0 skipped\n");
     }
 
     @Test

@@ -46,7 +46,7 @@ final class SubjectLookupWeaver implements WeavingHook {
     }
 
     /** Returns the class file with each call replaced. */
-    static byte[] rewrite(byte[] classFile) {
+    private static byte[] rewrite(byte[] classFile) {
         ClassWriter writer = new ClassWriter(0);
         ClassVisitor replacing = new ClassVisitor(Opcodes.ASM9, writer) {
             @Override
