@@ -78,6 +78,9 @@ class PinSizesTest extends SizesFixture {
         assertThat(holder.node.measurements).isOne();
 
         holder.kill();
+        other.start();
+        pass(5);
+        assertThat(size(other, cid(1))).hasValue(700);
         SimulatedPeer late = add(Map.of());
         pass(15);
 
