@@ -176,6 +176,9 @@ final class GuardedApi implements HttpApi, Authenticator {
     private CompletionStage<Void> upload(Exchange exchange) throws IOException {
         InputStream body = exchange.body();
         running.release();
+        if (exchange.request().header("x-refuse").isPresent()) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, "it begins with " + body.read());
+        }
         return text(exchange, 200, "read " + body.readAllBytes().length);
     }
 

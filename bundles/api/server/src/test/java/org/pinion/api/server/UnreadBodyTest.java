@@ -56,15 +56,33 @@ final class UnreadBodyTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, true", "1, false"})
+    void aRefusalAfterTheFirstByteAnnouncesTheEndOfTheConnectionIfMoreIsDue(int length, boolean closes)
+            throws IOException {
+        try (ApiServer server = open();
+                Socket socket = Surroundings.socket(server.addresses().get(0))) {
+            String head =
+                    send(socket, Role.ADD, "POST /upload", "X-Refuse: yes\r\nContent-Length: " + length + "\r\n\r\nb");
+
+            assertThat(head).startsWith("HTTP/1.1 400");
+            assertThat(head.contains("Connection: close")).as(head).isEqualTo(closes);
+        }
+    }
+
     private ApiServer open() throws IOException {
         return ApiServer.open(api, AccessControl.inMemory(InstantSource.system(), List.of(api), null));
     }
 
-    /** Returns what arrives up to the end of the next response's head. */
     private String send(Socket socket, String line, String rest) throws IOException {
+        return send(socket, Role.READ, line, rest);
+    }
+
+    /** Returns what arrives up to the end of the next response's head. */
+    private String send(Socket socket, Role role, String line, String rest) throws IOException {
         socket.setSoTimeout(20_000);
         socket.getOutputStream()
-                .write((line + " HTTP/1.1\r\nHost: x\r\n" + api.bearer(Role.READ) + rest).getBytes(US_ASCII));
+                .write((line + " HTTP/1.1\r\nHost: x\r\n" + api.bearer(role) + rest).getBytes(US_ASCII));
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             int next = socket.getInputStream().read();

@@ -142,8 +142,8 @@ public final class ResponseWriter implements AutoCloseable {
         boolean first = !headSent;
         sendHead();
         whole = first && isAll(data);
-        if (whole && upload == null) {
-            discardBody();
+        if (whole) {
+            announceCloseIfBodyIsDue(upload);
         }
         lastWrite = send(whole, data);
         return lastWrite;
@@ -191,13 +191,17 @@ public final class ResponseWriter implements AutoCloseable {
     }
 
     /**
-     * Discards a request body that the handler has not read. If some of it is still to come, Jetty closes the connection after the
-     * response. The head has to say so, or the client would send its next request there and lose it.
+     * If some of the request body is still to come after the response, Jetty closes the connection. The head has to say so, or the
+     * client would send its next request there and lose it. A body that the handler has not begun to read is discarded. One that it
+     * has begun is left to it, and only an error shows that it will not read on.
      */
-    private void discardBody() {
-        if (request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1
-                && (request.getLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING))
-                && !request.consumeAvailable()) {
+    private void announceCloseIfBodyIsDue(@Nullable UploadProgress upload) {
+        if (request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_1_1
+                || (request.getLength() <= 0 && !request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING))) {
+            return;
+        }
+        boolean isDue = upload == null ? !request.consumeAvailable() : status >= 400 && !upload.isCompleteFor(0);
+        if (isDue) {
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
     }
@@ -208,8 +212,8 @@ public final class ResponseWriter implements AutoCloseable {
      * @param upload null if the handler has not begun to read the request body
      */
     void finish(Callback callback, @Nullable UploadProgress upload) {
-        if (!headSent && upload == null) {
-            discardBody();
+        if (!headSent) {
+            announceCloseIfBodyIsDue(upload);
         }
         committed = true;
         HeldResponse holding = headSent ? null : held;
