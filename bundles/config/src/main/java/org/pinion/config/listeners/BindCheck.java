@@ -61,16 +61,24 @@ public final class BindCheck {
             return ip instanceof Inet6Address && ip.isAnyLocalAddress();
         }
 
-        /** Java's IPv6 wildcard also binds IPv4. Within one section, a single socket serves both. */
-        private boolean clashesWith(Wanted other) {
+        /** Whether the two cannot be bound by separate sockets. Java's IPv6 wildcard also binds IPv4. */
+        private boolean overlaps(Wanted other) {
             if (port != other.port) {
                 return false;
             }
-            if (ip instanceof Inet6Address == other.ip instanceof Inet6Address) {
+            if (hasFamilyOf(other)) {
                 return ip.isAnyLocalAddress() || other.ip.isAnyLocalAddress() || ip.equals(other.ip);
             }
-            boolean sameSection = listener.section().equals(other.listener.section());
-            return !sameSection && (isWildcardOfSix() || other.isWildcardOfSix());
+            return isWildcardOfSix() || other.isWildcardOfSix();
+        }
+
+        /** Within one section, a single socket serves both families. */
+        private boolean clashesWith(Wanted other) {
+            return overlaps(other) && (hasFamilyOf(other) || !listener.section().equals(other.listener.section()));
+        }
+
+        private boolean hasFamilyOf(Wanted other) {
+            return ip instanceof Inet6Address == other.ip instanceof Inet6Address;
         }
 
         private String text() {
@@ -150,7 +158,7 @@ public final class BindCheck {
         }
         boolean held = tcp.isPresent()
                 ? own.stream()
-                        .anyMatch(one -> tcp(one).filter(tcp.get()::clashesWith).isPresent())
+                        .anyMatch(one -> tcp(one).filter(tcp.get()::overlaps).isPresent())
                 : own.stream().anyMatch(one -> one.address().equals(listener.address()));
         String reason = held ? "" : tcp.map(BindCheck::tryTcp).orElseGet(() -> tryUnix(listener.address()));
         if (reason.isEmpty()) {

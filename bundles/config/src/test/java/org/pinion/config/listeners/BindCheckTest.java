@@ -83,6 +83,17 @@ class BindCheckTest {
     }
 
     @Test
+    void aSectionCanMoveFromItsLoopbackAddressToBothWildcards() throws IOException {
+        try (ServerSocket own = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            List<Listener> all = Stream.of("/ip4/127.0.0.1", "/ip4/0.0.0.0", "/ip6/::")
+                    .map(host -> new Listener("api.restapi", Multiaddr.parse(host + "/tcp/" + own.getLocalPort())))
+                    .toList();
+
+            assertThat(BindCheck.find(all.subList(1, 3), all.subList(0, 1))).isEmpty();
+        }
+    }
+
+    @Test
     void aTakenPortOfTheGatewayStopsAChangeButNotTheStart() throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Multiaddr taken = Multiaddr.parse("/ip4/127.0.0.1/tcp/" + other.getLocalPort());
