@@ -35,7 +35,7 @@ import org.pinion.spi.flow.Cursor;
  * a minute (it says something every 15 s at least). {@link #lastId} tells where another stream has to go on. For one thread, but
  * for {@link #close}.
  *
- * @spec https://html.spec.whatwg.org/multipage/server-sent-events.html
+ * @spec https://html.spec.whatwg.org/multipage/server-sent-events.html Server-sent events
  */
 public final class EventStream implements Cursor<ClusterEvent> {
     /** Longest silence. */

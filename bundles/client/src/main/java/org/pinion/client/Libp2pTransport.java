@@ -44,7 +44,7 @@ import org.pinion.libp2p.api.StreamOutput;
  * HTTP over libp2p: one stream of {@code /libp2p-http} per request, for addresses that end in {@code /p2p/…} and for
  * {@code /dnsaddr}. The host has an identity of its own, made at the first connection, and listens nowhere.
  *
- * @spec docs/reference/ctl.md
+ * @spec docs/reference/ctl.md The commands of ctl
  */
 public final class Libp2pTransport implements Transport {
     /** The protocol of the streams. */

@@ -32,7 +32,7 @@ import org.pinion.spi.endpoint.HttpStatusException;
 /**
  * The usable rules of a site's {@code _redirects} file, and the faults of its other lines. Immutable.
  *
- * @spec https://specs.ipfs.tech/http-gateways/web-redirects-file/
+ * @spec https://specs.ipfs.tech/http-gateways/web-redirects-file/ Web _redirects File
  */
 public final class RedirectRules {
     /** The name of the file in the site's root. */

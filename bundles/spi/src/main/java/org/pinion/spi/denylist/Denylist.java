@@ -22,7 +22,7 @@ import org.pinion.spi.endpoint.HttpStatusException;
  * The rules of this peer's denylists. A change applies to the next call. Any thread; a call may wait for up to a second while
  * a changed file is read, so it must not be made on an event loop.
  *
- * @spec https://specs.ipfs.tech/compact-denylist-format/
+ * @spec https://specs.ipfs.tech/compact-denylist-format/ Compact Denylist Format
  */
 @ProviderType
 public interface Denylist {

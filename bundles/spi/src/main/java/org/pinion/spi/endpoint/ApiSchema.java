@@ -24,7 +24,7 @@ import java.util.Map;
  *
  * @param name its name among the components of the OpenAPI document; empty if it is written inline
  * @param keywords JSON Schema keywords; the values are strings, numbers, booleans, schemas, and lists and maps of these
- * @spec https://json-schema.org/draft/2020-12
+ * @spec https://json-schema.org/draft/2020-12 JSON Schema 2020-12
  */
 public record ApiSchema(String name, Map<String, Object> keywords) {
     /** Any string. */

@@ -29,7 +29,7 @@ import org.pinion.spi.ErrorCode;
  * Arguments of a command of Kubo's RPC API that also takes them from standard input: the values of {@code arg}, then the
  * lines of the body's first part, as which clients send what they read there. Stateless.
  *
- * @spec https://docs.ipfs.tech/reference/kubo/rpc/
+ * @spec https://docs.ipfs.tech/reference/kubo/rpc/ Kubo RPC API
  */
 public final class CommandArguments {
     /** Most bytes of arguments in a body: some 250,000 CIDs. */

@@ -25,7 +25,7 @@ import org.pinion.ipld.multiformats.Cid;
  * <p>Implementations are pure functions that any thread may call. Blocks come from untrusted peers, so a decoder checks
  * every length before it allocates and limits its recursion.
  *
- * @spec https://ipld.io/docs/codecs/
+ * @spec https://ipld.io/docs/codecs/ IPLD codecs
  */
 @ConsumerType
 public interface BlockCodec {

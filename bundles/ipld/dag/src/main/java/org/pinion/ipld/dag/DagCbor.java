@@ -28,7 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
  * <p>Values are {@link Map} with string keys, {@link List}, {@link String}, {@code byte[]}, {@link Cid}, {@link Boolean},
  * {@link Double}, {@link Long} (also other integers when encoding; {@link java.math.BigInteger} beyond 63 bits) and null.
  *
- * @spec https://ipld.io/specs/codecs/dag-cbor/spec/
+ * @spec https://ipld.io/specs/codecs/dag-cbor/spec/ DAG-CBOR
  */
 public final class DagCbor {
     /** Longest block that is decoded, as for dag-pb. */

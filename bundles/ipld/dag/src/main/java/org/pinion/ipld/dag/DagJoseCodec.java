@@ -27,7 +27,7 @@ import org.pinion.ipld.multiformats.Cid;
  * dag-cbor with bytes where JOSE has base64url. The payload of a JWS is a CID, which the value also shows as {@code
  * link}. Nothing is verified or decrypted.
  *
- * @spec https://ipld.io/specs/codecs/dag-jose/spec/
+ * @spec https://ipld.io/specs/codecs/dag-jose/spec/ DAG-JOSE
  */
 final class DagJoseCodec implements BlockCodec {
     private static final Shape JWS = new Shape(

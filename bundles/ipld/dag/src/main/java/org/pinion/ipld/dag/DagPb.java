@@ -33,7 +33,7 @@ import org.pinion.ipld.multiformats.Cid;
  * link = 0x0a varint(length) cid  0x12 varint(length) name  0x18 varint(tsize)
  * </pre>
  *
- * @spec https://ipld.io/specs/codecs/dag-pb/spec/
+ * @spec https://ipld.io/specs/codecs/dag-pb/spec/ DAG-PB
  */
 public final class DagPb {
     /** Longest node that is decoded; twice what bitswap carries. */

@@ -33,7 +33,7 @@ import org.pinion.ipld.multiformats.Cid;
  * The dag-pb codec in the data model: {@code {Links: [{Hash, Name?, Tsize?}], Data?}}. Unlike {@link PbLink}, this form
  * tells an absent name or size from an empty one, which the CID depends on.
  *
- * @spec https://ipld.io/specs/codecs/dag-pb/spec/
+ * @spec https://ipld.io/specs/codecs/dag-pb/spec/ DAG-PB
  */
 final class DagPbCodec implements BlockCodec {
     private static final int DATA = 1;

@@ -28,7 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
  * <p>A string in a block need not be valid UTF-8. The built-in binary codecs decode each invalid byte {@code b} as the
  * unpaired surrogate {@code 0xDC00 + b} and encode it as that byte again, so the CID survives a round trip.
  *
- * @spec https://ipld.io/docs/data-model/kinds/
+ * @spec https://ipld.io/docs/data-model/kinds/ IPLD data model kinds
  */
 public final class DataModel {
     /** The longest block that is decoded to a value, in bytes; twice what bitswap carries. */

@@ -28,7 +28,7 @@ import org.pinion.ipld.multiformats.Multihash;
  * ID. The values are those of Kubo: a blob is bytes, header included; a tree maps names to {@code {mode, hash}}; {@link
  * GitHeaders} has commits and tags.
  *
- * @spec https://git-scm.com/book/en/v2/Git-Internals-Git-Objects
+ * @spec https://git-scm.com/book/en/v2/Git-Internals-Git-Objects Git objects
  */
 final class GitCodec implements BlockCodec {
     private static final int ID_BYTES = 20;

@@ -20,7 +20,7 @@ import org.pinion.ipld.multiformats.Cid;
 /**
  * The codecs dag-json and json, with the bytes that Kubo writes. Plain json has neither links nor bytes.
  *
- * @spec https://ipld.io/specs/codecs/dag-json/spec/
+ * @spec https://ipld.io/specs/codecs/dag-json/spec/ DAG-JSON
  */
 final class JsonCodec implements BlockCodec {
     private final boolean dag;

@@ -27,7 +27,7 @@ import org.pinion.spi.http.PinParameters;
  * Kubo's options of {@code add} as parameters of the cluster's, which are accepted too. What the cluster cannot do is
  * refused by name; what only Kubo's client looks at has no effect here. Pure.
  *
- * @spec https://docs.ipfs.tech/reference/kubo/rpc/#api-v0-add
+ * @spec https://docs.ipfs.tech/reference/kubo/rpc/#api-v0-add Kubo RPC API, add
  */
 final class ClusterAddOptions {
     private static final Map<String, String> SHORT = Map.of(

@@ -39,7 +39,7 @@ import org.pinion.spi.PinOptions;
  * A running Kubo node, read through its RPC API. Every request is offline, so Kubo fetches nothing. Blocks stream through
  * this process as CAR archives; the receiving peer verifies each against its CID and checks that the DAG is complete.
  *
- * @spec https://docs.ipfs.tech/reference/kubo/rpc/
+ * @spec https://docs.ipfs.tech/reference/kubo/rpc/ Kubo RPC API
  */
 public final class KuboSource extends ImportSource {
     private static final String MFS_NAME = "mfs";

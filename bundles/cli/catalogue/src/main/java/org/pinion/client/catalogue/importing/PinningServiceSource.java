@@ -36,7 +36,7 @@ import org.pinion.spi.PinOptions;
  * A service of the IPFS Pinning Service API. That API does not deliver blocks, so each pin gets the service's delegates as
  * its origins, and the cluster's nodes fetch the content over IPFS.
  *
- * @spec https://ipfs.github.io/pinning-services-api-spec/
+ * @spec https://ipfs.github.io/pinning-services-api-spec/ IPFS Pinning Service API
  */
 public final class PinningServiceSource extends ImportSource {
     /** The states of a pin request. */

@@ -42,7 +42,7 @@ import org.pinion.ipld.multiformats.Cid;
  *
  * The numbers of version 2 are little-endian; offset and size say where the archive of version 1 is. The index is not read.
  *
- * @spec https://ipld.io/specs/transport/car/
+ * @spec https://ipld.io/specs/transport/car/ Content Addressable aRchives
  */
 public final class CarReader implements Closeable {
     /** Longest header; enough for 20,000 roots. */

@@ -34,7 +34,7 @@ import org.pinion.ipld.multiformats.PublicKey;
 /**
  * An IPNS record that was verified for its name. Immutable.
  *
- * @spec https://specs.ipfs.tech/ipns/ipns-record/
+ * @spec https://specs.ipfs.tech/ipns/ipns-record/ IPNS Record
  */
 public final class IpnsRecord {
     /** The maximum size of a serialized record. */

@@ -100,7 +100,7 @@ public record ImportOptions(
      * The options that an import profile of Kubo stands for.
      *
      * @throws IllegalArgumentException if there is no such profile
-     * @spec https://specs.ipfs.tech/ipips/ipip-0499/
+     * @spec https://specs.ipfs.tech/ipips/ipip-0499/ IPIP-0499
      */
     public static ImportOptions ofProfile(String name) {
         return switch (name) {

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param fanout slots of a HAMT node, or {@link #ABSENT}
  * @param mode POSIX permission bits, or {@link #ABSENT}
  * @param mtime time of the last change, null if not given
- * @spec https://specs.ipfs.tech/unixfs/
+ * @spec https://specs.ipfs.tech/unixfs/ UnixFS
  */
 public record UnixFsNode(
         UnixFsType type,
