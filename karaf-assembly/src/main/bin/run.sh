@@ -133,6 +133,10 @@ if [ -n "${PINION_TRAINING:-}" ]; then
     program_jvm+=(-XX:"$training_option=$PINION_TRAINING")
     # Unless the archive holds profiles, the optimizing compiler would only delay the training.
     ((java_version >= 25)) || program_jvm+=(-XX:TieredStopAtLevel=1)
+elif ((java_version > 17 && java_version < 25)) &&
+    [[ "${program_jvm[*]} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *-javaagent:* ]]; then
+    # Java 21 crashes when an agent is offered the classes of such an archive.
+    :
 elif [ "$archive" -nt "$home/lib/programs/stamp" ]; then
     program_jvm+=(-XX:"$archive_option=$archive")
     if [ -n "${program_store:-}" ]; then
