@@ -16,7 +16,6 @@ package org.pinion.common;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -59,7 +58,7 @@ public final class RecoverySecrets {
     }
 
     private static String content(String file) {
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
+        try (InputStream in = InputFiles.open(Path.of(file))) {
             return new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             // The secret itself may have been given in place of the file's name.

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.InputFiles;
 import org.pinion.spi.adder.AddSource;
 
 /**
@@ -138,7 +139,7 @@ public final class FileTree implements AddSource, AutoCloseable {
                 // opening a pipe would wait for somebody who writes into it
                 throw new IOException(file + " is no file, folder or link; leave it out");
             }
-            open = Files.newInputStream(file);
+            open = InputFiles.open(file);
             return new Entry(item.path, Kind.FILE, open, absolute);
         } catch (NoSuchFileException e) {
             throw new IOException(file + ": no such file or directory", e);

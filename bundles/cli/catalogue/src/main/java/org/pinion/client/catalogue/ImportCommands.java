@@ -35,6 +35,7 @@ import org.pinion.client.catalogue.importing.PinningServiceSource;
 import org.pinion.client.catalogue.importing.SourceAccess;
 import org.pinion.client.command.Option;
 import org.pinion.client.pin.PinFlags;
+import org.pinion.common.InputFiles;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.PinOptions;
 
@@ -206,7 +207,7 @@ final class ImportCommands {
                     "it is not a regular file" + call.surroundings().where());
         }
         byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = InputFiles.open(file)) {
             bytes = in.readNBytes(MAX_TOKEN_BYTES + 1);
         } catch (IOException e) {
             throw call.unusable(

@@ -34,6 +34,7 @@ import org.pinion.client.ListCalls;
 import org.pinion.client.ListResult;
 import org.pinion.client.TerminalText;
 import org.pinion.client.command.Option;
+import org.pinion.common.InputFiles;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.flow.Cursor;
@@ -158,7 +159,7 @@ final class PinListFile {
             throw call.failed(READING, name + " is not a file");
         }
         try {
-            return Files.newInputStream(file);
+            return InputFiles.open(file);
         } catch (NoSuchFileException e) {
             throw call.failed(READING, "open " + name + ": no such file or directory" + around.where());
         } catch (AccessDeniedException e) {

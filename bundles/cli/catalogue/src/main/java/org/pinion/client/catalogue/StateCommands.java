@@ -31,6 +31,7 @@ import java.util.zip.ZipException;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
+import org.pinion.common.InputFiles;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.consensus.HistoryReport;
 import org.pinion.spi.flow.Cursor;
@@ -219,7 +220,7 @@ final class StateCommands {
             return input;
         }
         try {
-            return Files.newInputStream(Path.of(name));
+            return InputFiles.open(Path.of(name));
         } catch (NoSuchFileException e) {
             throw call.failed(
                     "reading import file",

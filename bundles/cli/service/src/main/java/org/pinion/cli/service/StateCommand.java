@@ -16,7 +16,6 @@ package org.pinion.cli.service;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -31,6 +30,7 @@ import org.pinion.cli.launcher.NewStoreFlag;
 import org.pinion.cli.launcher.Prompt;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.StoppedPeer;
+import org.pinion.common.InputFiles;
 import org.pinion.common.RecoverySecrets;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
@@ -312,7 +312,7 @@ final class StateCommand {
             }
             Path file = Path.of(files.get(0));
             try {
-                return new BufferedInputStream(Files.newInputStream(file), 1 << 16);
+                return new BufferedInputStream(InputFiles.open(file), 1 << 16);
             } catch (NoSuchFileException e) {
                 throw new CommandFailed("reading import file: open " + file + ": no such file or directory", e);
             }
