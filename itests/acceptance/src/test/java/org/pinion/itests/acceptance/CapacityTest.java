@@ -22,7 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
@@ -32,6 +35,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 /** Sizes, the high-water mark and the size limit, with real peers.  */
 @Extended
 @UsesSharedCluster
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CapacityTest {
 
     @TempDir
@@ -66,8 +70,7 @@ class CapacityTest {
         });
         TestPeer holder = cluster.peer(0);
         TestPeer other = cluster.peer(1);
-        cluster.awaitFreeSpace(holder, bytes -> bytes <= 4_000_000);
-        cluster.awaitFreeSpace(other, bytes -> bytes <= 4_000_000);
+        cluster.peers().forEach(peer -> cluster.awaitFreeSpace(peer, bytes -> bytes > 1_000_000 && bytes <= 4_000_000));
 
         String cid = add(holder, file("one", 1_500_000), "--allocations", holder.id(), "--metadata", "owner=ada");
 
@@ -94,12 +97,15 @@ class CapacityTest {
         cluster.awaitText(holder, "/pins/" + everywhere + "?local=true", "above the high-water mark of 50%");
     }
 
+    /** Comes first, while the other peer has all its space. */
     @Test
+    @Order(1)
     void whatAFullPeerShouldGetIsTakenByTheNextOne() throws IOException {
         TestPeer roomy = cluster.peer(0);
         TestPeer full = cluster.peer(1);
         full.reconfigure(json -> json.withObject("/ipfs_connector/embedded").put("storage_max", "1KB"));
         cluster.awaitFreeSpace(full, bytes -> bytes <= 1_024);
+        cluster.awaitFreeSpace(roomy, bytes -> bytes > 1_000_000);
         String file = file("content.bin", 300_000);
 
         add(roomy, file, "--allocations", full.id(), "--cid-version", "1");
