@@ -68,8 +68,8 @@ class CapacityTest {
             json.withObject("/ipfs_connector/embedded").put("storage_max", "4MB");
             json.withObject("/maintenance/sizes").put("max_pin_size", "2MB").put("high_water_percent", 50);
         });
-        TestPeer holder = cluster.peer(0);
-        TestPeer other = cluster.peer(1);
+        TestPeer holder = cluster.peer(1);
+        TestPeer other = cluster.peer(0);
         cluster.peers().forEach(peer -> cluster.awaitFreeSpace(peer, bytes -> bytes > 1_000_000 && bytes <= 4_000_000));
 
         String cid = add(holder, file("one", 1_500_000), "--allocations", holder.id(), "--metadata", "owner=ada");

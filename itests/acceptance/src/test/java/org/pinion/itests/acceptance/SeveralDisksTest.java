@@ -66,7 +66,9 @@ class SeveralDisksTest {
         byte[] tooMuch = new byte[12 * MEGABYTE];
         random.nextBytes(tooMuch);
         Path file = Files.write(folder.resolve("too-much"), tooMuch);
-        assertThat(peer.ctl("add", "--local", file.toString()).out()).contains("disk full");
+        assertThat(peer.ctl("add", "--local", "--rmin=1", "--rmax=1", "--allocations=" + peer.id(), file.toString())
+                        .out())
+                .contains("disk full");
         peer.ctl("disks", "add", "--capacity", "60MB", second.toString()).expectSuccess();
 
         // An unmounted disk leaves an empty folder behind.

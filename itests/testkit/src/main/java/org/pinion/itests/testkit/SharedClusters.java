@@ -72,7 +72,10 @@ public final class SharedClusters implements AutoCloseable {
         return get(Kind.RAFT);
     }
 
-    /** Two CRDT peers that require a token. The commands and requests of their {@link TestPeer}s send {@link #ADMIN_TOKEN}. */
+    /**
+     * Two CRDT peers that require a token. The commands and requests of their {@link TestPeer}s send {@link #ADMIN_TOKEN}. No reset
+     * removes the blocks of a failed add, which a node keeps for an hour, so large adds may fail only at the first peer.
+     */
     public TestCluster withUsers() {
         return get(Kind.WITH_USERS);
     }
