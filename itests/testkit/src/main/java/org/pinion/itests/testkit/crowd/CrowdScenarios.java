@@ -90,8 +90,8 @@ public abstract class CrowdScenarios {
 
     @Test
     void pinsFromOneProviderWhileEightyOtherConnectionsAreOpen() throws IOException {
-        dialFrom(crowd.servers().subList(0, 80), client);
         Map<String, Content> contents = contents("among eighty", 20);
+        List<CrowdPeer> unannounced = new ArrayList<>();
         boolean announced = false;
         for (Content content : contents.values()) {
             // Every other provider is connected but has no record, as another member of a cluster may be.
@@ -99,9 +99,12 @@ public abstract class CrowdScenarios {
             if (announced) {
                 crowd.provide(crowd.newClient(), content);
             } else {
-                dialFrom(List.of(crowd.newClient().holding(content)), client);
+                unannounced.add(crowd.newClient().holding(content));
             }
         }
+        dialFrom(crowd.servers().subList(0, 80), client);
+        // These come last, because the node may trim an idle connection after its grace period, and could not find them again.
+        dialFrom(unannounced, client);
 
         assertPins(client, contents);
     }
