@@ -103,7 +103,8 @@ public abstract class CrowdScenarios {
             }
         }
         dialFrom(crowd.servers().subList(0, 80), client);
-        // These come last, because the node may trim an idle connection after its grace period, and could not find them again.
+        // These come last, because the node may trim an idle connection after its grace period, and could not find them
+        // again.
         dialFrom(unannounced, client);
 
         assertPins(client, contents);
