@@ -32,7 +32,7 @@ import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.UsesSharedCluster;
 
-/** Sizes, the high-water mark and the size limit, with real peers.  */
+/** Sizes, the high-water mark and the size limit, with real peers. */
 @Extended
 @UsesSharedCluster
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

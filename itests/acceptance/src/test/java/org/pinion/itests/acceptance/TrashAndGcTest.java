@@ -199,15 +199,25 @@ class TrashAndGcTest {
                 .readTree(asked.get("/allocations?filter=meta-pin").body())
                 .path("cid")
                 .asText();
+        List<String> shards = asked.ctlJsonObjects("pin", "ls", "--filter", "shard-pin").stream()
+                .map(shard -> shard.path("cid").asText())
+                .toList();
+        assertThat(shards).hasSize(3);
+        // Until the holder has heard of them, nothing is queued there either.
+        shards.forEach(shard -> cluster.awaitText(holder, "/pins/" + shard + "?local=true", "\"status\":\"pinned\""));
         cluster.await(
-                "the shards are pinned",
+                "all parts are pinned",
                 () -> asked.get("/pins?filter=queued,pinning,error").body().strip());
         List<String> before =
                 asked.get("/allocations?filter=all").body().lines().toList();
         unpin(cid);
         assertThat(asked.get("/allocations?filter=all").body()).doesNotContain("shard-pin");
 
-        assertThat(holder.post("/trash/restore?pin=" + cid).body()).contains("restored " + cid);
+        // The holder's tracker moves the shards into the trash a moment after the unpin has arrived.
+        cluster.await("the pin is restored", () -> {
+            String result = holder.post("/trash/restore?pin=" + cid).body();
+            return result.contains("restored " + cid) ? "" : result;
+        });
         cluster.await("all parts are back", () -> {
             List<String> now =
                     asked.get("/allocations?filter=all").body().lines().toList();
