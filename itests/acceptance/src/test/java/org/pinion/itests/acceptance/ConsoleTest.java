@@ -74,6 +74,8 @@ class ConsoleTest {
                     .put("change_settings", "anyone")
                     .put("gateway_url", "https://gateway.example/");
             json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s");
+            // As shipped. With the tests' five seconds, some peer may be retrying a failed pin at every moment.
+            json.withObject("/cluster").put("pin_recover_interval", "12m");
         });
         open = cluster.peer(0);
         guarded = cluster.peer(1);
