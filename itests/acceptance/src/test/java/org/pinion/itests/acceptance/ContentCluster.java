@@ -338,19 +338,9 @@ final class ContentCluster implements AutoCloseable {
         return peer.token().isEmpty() ? request : request.header("Authorization", "Bearer " + peer.token());
     }
 
-    /** Waits until every peer has a metric of a peer's free space that satisfies a condition. A node restarts for a new capacity. */
+    /** See {@link TestCluster#awaitFreeSpace}. */
     void awaitFreeSpace(TestPeer subject, LongPredicate expected) {
-        for (TestPeer asked : peers) {
-            await(asked.name() + " knows the free space of " + subject.name(), () -> {
-                JsonNode metrics =
-                        JSON.readTree(asked.get("/monitor/metrics/freespace").body());
-                boolean known = metrics.valueStream()
-                        .filter(metric -> metric.path("peer").asText().equals(subject.id()))
-                        .anyMatch(metric -> expected.test(metric.path("value").asLong()));
-                return known ? "" : metrics.toString();
-            });
-        }
-        subject.awaitReady();
+        TestCluster.viewOf(peers).awaitFreeSpace(subject, expected);
     }
 
     /** Waits until a peer's response to a GET contains a text. */

@@ -185,19 +185,8 @@ class ReverseProxyTest {
         }
     }
 
-    /** The node restarts for a new {@code storage_max}, and the allocator learns of it with the next metric. */
     private static void awaitFreeSpace(LongPredicate expected) {
-        Await.until(
-                "the node reports its new capacity",
-                LIMIT,
-                () -> {
-                    String metrics = peer.get("/monitor/metrics/freespace").body();
-                    long bytes =
-                            new ObjectMapper().readTree(metrics).at("/0/value").asLong();
-                    return bytes > 0 && expected.test(bytes) ? "" : "the metrics are " + metrics;
-                },
-                peer::log);
-        peer.awaitReady();
+        TestCluster.viewOf(List.of(peer)).awaitFreeSpace(peer, bytes -> bytes > 0 && expected.test(bytes));
     }
 
     @Test

@@ -13,15 +13,12 @@
  */
 package org.pinion.itests.testkit;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -125,23 +122,8 @@ public final class SharedClusters implements AutoCloseable {
         }
         peers.forEach(cluster::awaitAllPeersSeenBy);
         PeerReset.removeContent(peers);
-        peers.forEach(peer -> awaitFreeSpaceOfAll(cluster, peer));
-    }
-
-    /** Allocations follow the metrics, which can still be those of an earlier class with small stores. */
-    private static void awaitFreeSpaceOfAll(TestCluster cluster, TestPeer asked) {
-        Await.until(
-                asked.name() + " knows that all peers have space",
-                Duration.ofSeconds(60),
-                () -> {
-                    JsonNode metrics = new ObjectMapper()
-                            .readTree(asked.get("/monitor/metrics/freespace").body());
-                    long roomy = metrics.valueStream()
-                            .filter(metric -> metric.path("value").asLong() > 1_000_000_000)
-                            .count();
-                    return roomy == cluster.peers().size() ? "" : metrics.toString();
-                },
-                cluster::logs);
+        // Allocations follow the metrics, which can still be those of an earlier class with small stores.
+        peers.forEach(peer -> cluster.awaitFreeSpace(peer, bytes -> bytes > 1_000_000_000));
     }
 
     private static void useRaft(ObjectNode json, List<TestPeer> members) {

@@ -21,8 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /** Several peers with one secret that know each other. */
@@ -47,12 +47,17 @@ public final class TestCluster implements AutoCloseable {
         return of(peers);
     }
 
+    /** A view of running peers, whose files it leaves alone. */
+    public static TestCluster viewOf(List<TestPeer> running) {
+        TestCluster cluster = new TestCluster();
+        cluster.peers.addAll(running);
+        return cluster;
+    }
+
     /** Peers whose files are made, with one secret. */
     public static TestCluster of(List<TestPeer> peers) {
-        TestCluster cluster = new TestCluster();
-        cluster.peers.addAll(peers);
         peers.forEach(peer -> peer.knows(peers));
-        return cluster;
+        return viewOf(peers);
     }
 
     /** Starts all peers and waits until each is ready, sees all and has admitted all. */
@@ -88,22 +93,38 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until a peer's {@code peers ls} shows every running peer without an error. */
     public void awaitAllPeersSeenBy(TestPeer peer) {
-        awaitAllPeersSeenBy(peer, () -> peer.get("/peers").body());
-    }
-
-    /** The same for a peer that requires credentials; {@code listing} returns its response to {@code GET /peers}. */
-    public void awaitAllPeersSeenBy(TestPeer peer, Callable<String> listing) {
         Await.until(
                 peer.name() + " sees all peers",
                 LIMIT,
                 () -> {
-                    List<String> lines = listing.call().lines().toList();
+                    List<String> lines = peer.get("/peers").body().lines().toList();
                     long fine = lines.stream()
                             .filter(line -> !line.contains("\"error\":\"") || line.contains("\"error\":\"\""))
                             .count();
                     return fine == peers.size() ? "" : lines.toString();
                 },
                 this::logs);
+    }
+
+    /** Waits until every peer has a metric of the free bytes of {@code subject} that satisfies a condition, and that peer is ready. */
+    public void awaitFreeSpace(TestPeer subject, LongPredicate expected) {
+        for (TestPeer asked : peers) {
+            Await.until(
+                    asked.name() + " knows the free space of " + subject.name(),
+                    LIMIT,
+                    () -> {
+                        JsonNode metrics = JSON.readTree(
+                                asked.get("/monitor/metrics/freespace").body());
+                        boolean known = metrics.valueStream()
+                                .filter(metric -> metric.path("peer").asText().equals(subject.id()))
+                                .anyMatch(metric ->
+                                        expected.test(metric.path("value").asLong()));
+                        return known ? "" : metrics.toString();
+                    },
+                    this::logs);
+        }
+        // A node restarts for a new capacity.
+        subject.awaitReady();
     }
 
     /** One of the peers. */
