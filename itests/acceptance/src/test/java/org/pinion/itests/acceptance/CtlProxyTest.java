@@ -37,9 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.UsesSharedCluster;
 
@@ -62,21 +62,22 @@ class CtlProxyTest {
 
     private static TestPeer secure;
     private static TestPeer plain;
+    private static ObjectNode withoutTls;
 
     private HttpProxy proxy;
 
     @BeforeAll
-    static void startAPeerWithTls(SharedClusters shared) throws Exception {
+    static void giveOnePeerTls(SharedClusters shared) throws Exception {
         Path certificate = folder.resolve("cert.pem");
         Path key = folder.resolve("key.pem");
         makeCertificate(certificate, key);
-        secure = new TestPeer("secure", folder.resolve("s"))
-                .init(
-                        TestCluster.SECRET,
-                        json -> ((ObjectNode) json.at("/api/restapi"))
-                                .put("ssl_cert_file", certificate.toString())
-                                .put("ssl_key_file", key.toString()))
-                .startWithoutWaiting();
+        secure = shared.crdt().peer(1);
+        withoutTls = secure.configuration();
+        secure.changeConfiguration(json -> json.withObject("/api/restapi")
+                .put("ssl_cert_file", certificate.toString())
+                .put("ssl_key_file", key.toString()));
+
+        secure.reload();
         plain = shared.crdt().peer(0);
         SETTINGS.set(plain, "api.restapi.allowed_hosts", NAME);
         Await.until(
@@ -136,8 +137,8 @@ class CtlProxyTest {
     }
 
     @AfterAll
-    static void endThePeer() {
-        secure.close();
+    static void restoreTheSettings() {
+        PeerReset.loadConfiguration(secure, withoutTls);
         SETTINGS.close();
     }
 

@@ -15,8 +15,10 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,17 +43,22 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** One peer from its first start to its stop, with a crash in between. The cases run in order. */
+/** One peer from its first start to its stop, with failures, a restart and a crash in between. The cases run in order. */
 @Extended
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RestartTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String NOBODY_HAS = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
     private static final int PINS = 2_000;
     private static final int CLIENTS = 8;
 
+    private ServerSocket taken;
+    private JsonNode shippedTracker;
     private TestPeer peer;
 
     @BeforeAll
@@ -61,15 +68,24 @@ class RestartTest {
                 folder.resolve("pins.jsonl"),
                 "{\"cid\":\"" + rawCid(PINS) + "\",\"name\":\"imported\",\"type\":\"pin\",\"max_depth\":-1,"
                         + "\"replication_factor_min\":-1,\"replication_factor_max\":-1}\n");
-        peer = new TestPeer("alone", folder.resolve("alone"))
-                .init(TestCluster.SECRET, RestartTest::withoutWaitingForContent);
+        taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        peer = new TestPeer("alone", folder.resolve("alone")).init(TestCluster.SECRET, json -> {
+            // Nobody has the content of most pins.
+            json.withObject("/ipfs_connector/embedded").put("pin_timeout", "1s");
+            json.withObject("/cluster").put("pin_recover_interval", "1h").put("future_key", 7);
+            json.withObject("/api/gateway").put("http_listen_multiaddress", TeamPeer.address(taken.getLocalPort()));
+            // The crash comes after the change to the shipped tracker.
+            shippedTracker = json.remove("pin_tracker");
+            json.putObject("pin_tracker").putObject("maptracker");
+        });
         peer.service("state", "import", "-f", lines.toString()).expectSuccess();
         peer.with("PINION_COMPILER", "quick").start();
     }
 
     @AfterAll
-    void stopPeer() {
+    void stopPeer() throws IOException {
         peer.close();
+        taken.close();
     }
 
     @Test
@@ -106,7 +122,53 @@ class RestartTest {
     }
 
     @Test
+    @Order(2)
+    void aPeerWhoseGatewayPortIsTakenRunsAndSaysSo() {
+        assertThat(peer.log()).contains("api=gateway cannot be opened");
+        Await.until(
+                "the problem is reported",
+                LIMIT,
+                () -> peer.log().contains("problem api-not-listening: API gateway") ? "" : "not yet",
+                peer::log);
+    }
+
+    @Test
     @Order(3)
+    void contentThatNobodyHasEndsInAnErrorWithItsReasonAndRecoverTriesAgain() {
+        peer.ctl("pin", "add", "--no-status", NOBODY_HAS).expectSuccess();
+        try {
+            awaitAttempts(1);
+
+            assertThat(only().path("error").asText()).isNotEmpty();
+            assertThat(peer.ctl("status", "--filter", "pin_error").expectSuccess())
+                    .contains(NOBODY_HAS);
+            assertThat(peer.ctl("status", "--filter", "pinned").expectSuccess()).doesNotContain(NOBODY_HAS);
+
+            peer.ctl("recover", NOBODY_HAS).expectSuccess();
+            awaitAttempts(2);
+        } finally {
+            peer.ctl("pin", "rm", "--no-status", NOBODY_HAS).expectSuccess();
+        }
+    }
+
+    @Test
+    @Order(4)
+    void statusesAttemptsAndAnUnknownKeyAreKeptWhenTheTrackerIsAnotherOneInTheNextRun() throws Exception {
+        NodeContent pinned = NodeContent.add(peer, "pinned under the first tracker", "--wait");
+        peer.ctl("pin", "add", "--no-status", NOBODY_HAS).expectSuccess();
+        awaitAttempts(1);
+        assertThat(peer.stop()).isZero();
+        assertThat(peer.folder().resolve("service.json")).content().contains("future_key");
+
+        peer.changeConfiguration(json -> json.set("pin_tracker", shippedTracker));
+        peer.start();
+
+        TestCluster.of(List.of(peer)).awaitStatus(peer, pinned.cid(), "pinned", 1);
+        awaitAttempts(2);
+    }
+
+    @Test
+    @Order(5)
     void everyAcknowledgedPinSurvivesKillNine() throws Exception {
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
         AtomicInteger next = new AtomicInteger();
@@ -134,15 +196,27 @@ class RestartTest {
     }
 
     @Test
-    @Order(4)
+    @Order(6)
     void thePeerStopsCleanlyAndExportsTheImportedPin() {
         assertThat(peer.stop()).isZero();
         assertThat(peer.service("state", "export").expectSuccess()).contains("\"name\":\"imported\"");
     }
 
-    private static void withoutWaitingForContent(ObjectNode json) {
-        // Nobody has the content of these pins: the peer must not wait long for it.
-        ((ObjectNode) json.at("/ipfs_connector/embedded")).put("pin_timeout", "2s");
+    private JsonNode only() {
+        return peer.ctlJson("status", NOBODY_HAS).path("peer_map").elements().next();
+    }
+
+    private void awaitAttempts(int attempts) {
+        Await.until(
+                "pin_error after attempt " + attempts,
+                LIMIT,
+                () -> {
+                    JsonNode status = only();
+                    boolean there = status.path("status").asText().equals("pin_error")
+                            && status.path("attempt_count").asInt() == attempts;
+                    return there ? "" : status.toString();
+                },
+                peer::log);
     }
 
     private static void pinUntilThePeerDies(

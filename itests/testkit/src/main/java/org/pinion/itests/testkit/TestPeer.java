@@ -166,6 +166,12 @@ public final class TestPeer implements AutoCloseable {
     /** Edits the service.json of the running peer, and waits until the peer has applied it. Changes by the shell are discarded. */
     public void reconfigure(Consumer<ObjectNode> change) {
         changeConfiguration(change);
+        reload();
+        awaitReady();
+    }
+
+    /** Makes the running peer read its service.json again, without waiting until it is ready. Changes by the shell are discarded. */
+    public void reload() {
         // The shell starts last, and shells that were just closed may still count as open.
         Await.until(
                 name + " reloads its configuration",
@@ -175,7 +181,6 @@ public final class TestPeer implements AutoCloseable {
                     return result.exitCode() == 0 ? "" : result.toString();
                 },
                 this::log);
-        awaitReady();
     }
 
     /** A copy of service.json. */
