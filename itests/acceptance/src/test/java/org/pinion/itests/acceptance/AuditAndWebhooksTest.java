@@ -18,19 +18,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -54,28 +48,14 @@ class AuditAndWebhooksTest {
     @TempDir
     static Path folder;
 
-    private static final Queue<Delivery> DELIVERIES = new ConcurrentLinkedQueue<>();
-    private static volatile int status = 204;
-    private static HttpServer receiver;
+    private static WebhookReceiver receiver;
     private static TestCluster cluster;
     private static TestPeer first;
     private static TestPeer second;
 
-    private record Delivery(String id, String body, int status) {}
-
     @BeforeAll
     static void start() throws IOException {
-        receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
-        receiver.createContext("/", exchange -> {
-            try (exchange) {
-                int answer = status;
-                String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-                DELIVERIES.add(new Delivery(
-                        String.valueOf(exchange.getRequestHeaders().getFirst("webhook-id")), body, answer));
-                exchange.sendResponseHeaders(answer, -1);
-            }
-        });
-        receiver.start();
+        receiver = new WebhookReceiver();
         cluster = TestCluster.of(
                         2, folder, json -> json.withObject("/access/audit").put("mode", "on"))
                 .start();
@@ -85,22 +65,26 @@ class AuditAndWebhooksTest {
 
     @AfterAll
     static void stop() {
-        receiver.stop(0);
+        receiver.close();
         cluster.close();
     }
 
     private static String url() {
-        return "http://127.0.0.1:" + receiver.getAddress().getPort() + "/hook?key=hunter2";
+        return receiver.url("/hook?key=hunter2");
     }
 
     private static void await(String what, Callable<Boolean> condition) {
-        Await.until(what, Duration.ofSeconds(90), () -> condition.call() ? "" : DELIVERIES.toString(), cluster::logs);
+        Await.until(
+                what,
+                Duration.ofSeconds(90),
+                () -> condition.call() ? "" : receiver.deliveries().toString(),
+                cluster::logs);
     }
 
     private static Optional<String> idOf(int answer, String... texts) {
-        return DELIVERIES.stream()
-                .filter(one -> one.status == answer && Stream.of(texts).allMatch(one.body::contains))
-                .map(Delivery::id)
+        return receiver.deliveries().stream()
+                .filter(one -> one.status() == answer && Stream.of(texts).allMatch(one.body()::contains))
+                .map(WebhookReceiver.Delivery::id)
                 .findFirst();
     }
 
@@ -178,16 +162,16 @@ class AuditAndWebhooksTest {
     @Order(3)
     void theOtherPeerSendsWhatAKilledSenderHadQueued() throws Exception {
         await("one webhook", () -> second.get("/webhooks").body().lines().count() == 1);
-        DELIVERIES.clear();
+        receiver.clear();
         boolean firstSends = first.get("/webhooks").body().contains("\"sender\":\"" + first.name() + "\"");
         TestPeer sender = firstSends ? first : second;
         TestPeer survivor = firstSends ? second : first;
-        status = 503;
+        receiver.respondWith(503);
         assertThat(survivor.delete("/pins/" + EMPTY_BLOCK).status()).isEqualTo(200);
         await("a refused attempt", () -> idOf(503, "pin.removed").isPresent());
 
         sender.kill();
-        status = 204;
+        receiver.respondWith(204);
 
         await("the removal", () -> idOf(204, "pin.removed").isPresent());
         assertThat(idOf(204, "pin.removed")).isEqualTo(idOf(503, "pin.removed"));

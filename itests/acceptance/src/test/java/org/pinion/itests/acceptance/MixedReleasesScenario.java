@@ -17,14 +17,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestCluster;
@@ -39,7 +34,6 @@ final class MixedReleasesScenario {
             "/audit?limit=0 /audit/status /denylist /gc/status /names /names/blog/versions /placement /quotas"
                     + " /rebalance /rebalance/plan /records/tables /repair /requests?user=alice /scrub /secret /trash /usage /users /webhook-deliveries";
 
-    private final List<String> deliveries = new CopyOnWriteArrayList<>();
     private final TestCluster cluster;
     private final TokenClient admin;
 
@@ -50,18 +44,12 @@ final class MixedReleasesScenario {
     }
 
     void check(TestPeer old, TestPeer current) throws Exception {
-        HttpServer receiver = receiver();
-        try {
-            current.ctl(
-                            "webhooks",
-                            "add",
-                            "ci",
-                            "http://127.0.0.1:" + receiver.getAddress().getPort())
-                    .expectSuccess();
+        try (WebhookReceiver receiver = new WebhookReceiver()) {
+            current.ctl("webhooks", "add", "ci", receiver.url("/")).expectSuccess();
             admin.require(current, "POST", "/denylist?rule=/ipns/blocked.example");
             admin.require(old, "POST", "/scrub/start");
             admin.require(current, "POST", "/pins/bafkqaaa");
-            await("a webhook arrives", () -> deliveries.isEmpty() ? "none" : "");
+            await("a webhook arrives", () -> receiver.deliveries().isEmpty() ? "none" : "");
 
             for (String path : REPORTS.split(" ", -1)) {
                 await(path + " is the same at both", () -> {
@@ -81,24 +69,11 @@ final class MixedReleasesScenario {
                     .contains("\"safe_to_remove\":true");
             current.ctl("peers", "resume", controller).expectSuccess();
             admin.require(current, "DELETE", "/webhooks/ci");
-        } finally {
-            receiver.stop(0);
         }
     }
 
     private void await(String what, Await.Condition condition) {
         Await.until(what, RaftPeers.LIMIT, condition, cluster::logs);
-    }
-
-    private HttpServer receiver() throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
-        server.createContext("/", exchange -> {
-            deliveries.add(exchange.getRequestHeaders().getFirst("webhook-id"));
-            exchange.sendResponseHeaders(204, -1);
-            exchange.close();
-        });
-        server.start();
-        return server;
     }
 
     /** Times depend on the moment of the request, and so may the order of lines with the same time. */

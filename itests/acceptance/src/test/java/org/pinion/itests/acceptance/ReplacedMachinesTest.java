@@ -17,10 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,7 +51,7 @@ class ReplacedMachinesTest {
     private final AnonymousClient anonymous = new AnonymousClient();
     private final Map<TestPeer, Integer> gatewayPorts = new HashMap<>();
     private final List<TestPeer> members = new ArrayList<>();
-    private HttpServer receiver;
+    private WebhookReceiver receiver;
     private TokenClient admin;
     private TokenClient alice;
     private NodeContent notes;
@@ -63,17 +60,12 @@ class ReplacedMachinesTest {
 
     @BeforeEach
     void receiveWebhooks() throws IOException {
-        receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 16);
-        receiver.createContext(WEBHOOK_PATH, exchange -> {
-            exchange.sendResponseHeaders(204, -1);
-            exchange.close();
-        });
-        receiver.start();
+        receiver = new WebhookReceiver();
     }
 
     @AfterEach
     void stopAll() {
-        receiver.stop(0);
+        receiver.close();
         anonymous.close();
         gatewayPorts.keySet().forEach(TestPeer::close);
     }
@@ -112,7 +104,13 @@ class ReplacedMachinesTest {
                 ? restoreWhileItRuns(found(consensus), export).toString()
                 : export;
         loseAllMachines();
-        TestPeer restored = restoreBeforeItStarts(found(consensus), backup);
+        TestPeer restored = found(consensus);
+        if (consensus.equals("crdt")) {
+            // Only its invitation can then make the next peer a writer.
+            restored.changeConfiguration(
+                    json -> json.withObject("/consensus/crdt").put("admit_by_secret", false));
+        }
+        restoreBeforeItStarts(restored, backup);
         // A backup has no blocks, so the content is added again.
         TestPeer last = join(restored);
         addNotes(last);
@@ -128,10 +126,7 @@ class ReplacedMachinesTest {
     private void fill(TestPeer peer) throws Exception {
         ctl(peer, "config", "set", "cluster", "{\"replication_factor_min\":2,\"replication_factor_max\":2}");
         ctl(peer, "config", "set", "maintenance.trash.retention", "77h");
-        admin.require(
-                peer,
-                "POST",
-                "/webhooks/ci?url=http://127.0.0.1:" + receiver.getAddress().getPort() + WEBHOOK_PATH);
+        admin.require(peer, "POST", "/webhooks/ci?url=" + receiver.url(WEBHOOK_PATH));
         addNotes(peer);
         site = publish(peer, "first version");
         recoverySecret = ctl(peer, "secret", "recovery");
@@ -187,6 +182,7 @@ class ReplacedMachinesTest {
         if (consensus.equals("crdt")) {
             founder.kill();
             founder.start("--bootstrap", members.get(0).clusterAddress());
+            assertThat(Rest.send("GET", founder.apiPort(), "/id").status()).isEqualTo(401);
             admin.require(founder, "GET", "/id");
         }
         founder.kill();
@@ -228,7 +224,7 @@ class ReplacedMachinesTest {
         return backup;
     }
 
-    private TestPeer restoreBeforeItStarts(TestPeer peer, String backup) throws Exception {
+    private void restoreBeforeItStarts(TestPeer peer, String backup) throws Exception {
         assertThat(peer.service("state", "import", "-f", backup).err())
                 .contains("successfully imported", "Warning", RECOVERY_SECRET);
         assertThat(peer.with(RECOVERY_SECRET, WRONG_SECRET)
@@ -240,7 +236,6 @@ class ReplacedMachinesTest {
                 .expectSuccess();
 
         assertRestored(peer.start());
-        return peer;
     }
 
     private void assertRestored(TestPeer peer) throws Exception {
@@ -254,7 +249,9 @@ class ReplacedMachinesTest {
             String retention = ctl(peer, "config", "get", "maintenance.trash.retention");
             return retention.contains("77h") ? "" : retention;
         });
+        receiver.clear();
         ctl(peer, "webhooks", "test", "ci");
+        assertThat(receiver.deliveries()).isNotEmpty();
         Path page = Files.writeString(folder.resolve("page.txt"), "restored on " + peer.name());
         assertThat(ctl(
                         peer,
