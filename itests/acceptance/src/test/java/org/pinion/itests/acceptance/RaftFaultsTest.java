@@ -27,10 +27,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,7 +64,7 @@ class RaftFaultsTest {
         try (RaftPeers peers = RaftPeers.of(3, folder, json -> {}).start()) {
             TestPeer first = peers.all().get(0);
             TestPeer early = peers.besides(first);
-            assertThat(status(early, RaftPeers.cid("before"))).isEqualTo(200);
+            assertThat(RaftPeers.pin(early, RaftPeers.cid("before"))).isEqualTo(200);
             peers.all().forEach(TestPeer::kill);
 
             early.startWithoutWaiting("--bootstrap", first.clusterAddress());
@@ -80,7 +78,7 @@ class RaftFaultsTest {
             }
 
             peers.all().forEach(peer -> RaftPeers.awaitReady(peer, RaftPeers.LIMIT));
-            assertThat(status(early, RaftPeers.cid("after"))).isEqualTo(200);
+            assertThat(RaftPeers.pin(early, RaftPeers.cid("after"))).isEqualTo(200);
             assertThat(RaftPeers.pins(early)).containsOnly(RaftPeers.cid("before"), RaftPeers.cid("after"));
         }
     }
@@ -93,7 +91,7 @@ class RaftFaultsTest {
     void aRollingRestartCostsClientsNoErrorAndNoSecond() throws Exception {
         try (RaftPeers peers = RaftPeers.of(3, folder, json -> {}).start()) {
             for (TestPeer next : peers.all()) {
-                stopWhileOthersAreAsked(peers, next, LONGEST_WAIT);
+                peers.stopWhileOthersAreAsked(next, LONGEST_WAIT);
                 next.startWithoutWaiting();
                 RaftPeers.awaitReady(next, RaftPeers.LIMIT);
             }
@@ -119,7 +117,7 @@ class RaftFaultsTest {
             for (TestPeer asked : List.of(leader, peers.besides(leader, away))) {
                 Thread client = new Thread(() -> {
                     while (!enough.get()) {
-                        status(asked, RaftPeers.cid("entry " + next.getAndIncrement()));
+                        RaftPeers.pin(asked, RaftPeers.cid("entry " + next.getAndIncrement()));
                     }
                 });
                 client.start();
@@ -214,40 +212,6 @@ class RaftFaultsTest {
                     full::log);
         } finally {
             disks.forEach(SmallDisk::close);
-        }
-    }
-
-    /** As when a new version is installed: clients use the other peers, which make them wait at most. */
-    static void stopWhileOthersAreAsked(RaftPeers peers, TestPeer stopped, Duration atMost) throws Exception {
-        AtomicBoolean enough = new AtomicBoolean();
-        List<String> failures = new CopyOnWriteArrayList<>();
-        AtomicLong longest = new AtomicLong();
-        TestPeer one = peers.besides(stopped);
-        TestPeer other = peers.besides(stopped, one);
-        Thread client = new Thread(() -> {
-            for (int i = 0; !enough.get(); i++) {
-                TestPeer asked = i % 2 == 0 ? one : other;
-                long start = System.nanoTime();
-                int status = status(asked, RaftPeers.cid("while " + stopped.name() + " stops " + i));
-                longest.accumulateAndGet(System.nanoTime() - start, Math::max);
-                if (status != 200) {
-                    failures.add(asked.name() + " answered " + status);
-                }
-            }
-        });
-        client.start();
-        assertThat(stopped.stop()).isZero();
-        enough.set(true);
-        client.join();
-        assertThat(failures).isEmpty();
-        assertThat(Duration.ofNanos(longest.get())).isLessThan(atMost);
-    }
-
-    static int status(TestPeer asked, String cid) {
-        try {
-            return asked.post("/pins/" + cid).status();
-        } catch (Exception noAnswer) {
-            return 0;
         }
     }
 

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
@@ -73,9 +74,9 @@ class RaftHistoryTest {
         cutAllLinks();
         pause(leader(), random.nextInt(LONGEST_FAULT_MILLIS));
         clients.awaitSteps(STEPS_AFTER_A_FAULT);
-        RaftFaultsTest.stopWhileOthersAreAsked(peers, leader(), NEW_LEADER);
+        peers.stopWhileOthersAreAsked(leader(), NEW_LEADER);
         losePower(power.get());
-        killTheLeader();
+        killTheLeaderAndThenTheMajority();
         long end = System.nanoTime() + Long.getLong("pinion.history.seconds", LONG ? 300 : 0) * 1_000_000_000L;
         while (System.nanoTime() < end) {
             injectAnyFault(random);
@@ -123,6 +124,10 @@ class RaftHistoryTest {
 
     private void heal() {
         links.allow((from, to) -> true);
+        awaitWrites();
+    }
+
+    private void awaitWrites() {
         for (TestPeer peer : peers.all()) {
             Await.until(
                     peer.name() + " writes again",
@@ -133,7 +138,10 @@ class RaftHistoryTest {
         clients.awaitSteps(STEPS_AFTER_A_FAULT);
     }
 
-    /** Strikes while the clients write. The peers come back with the shipped timeouts. */
+    /**
+     * Strikes while the clients write and one peer is stopped, so that no third copy hides a missing fsync. The peers come back with the
+     * shipped timeouts.
+     */
     private void losePower(PowerLoss power) throws Exception {
         peers.all().stream().filter(TestPeer::isRunning).forEach(TestPeer::kill);
         power.cutBack();
@@ -151,12 +159,24 @@ class RaftHistoryTest {
         clients.awaitSteps(STEPS_AFTER_A_FAULT);
     }
 
-    private void killTheLeader() {
-        TestPeer killed = leader();
+    private void killTheLeaderAndThenTheMajority() throws Exception {
+        TestPeer first = leader();
         long before = System.nanoTime();
-        killed.kill();
+        first.kill();
         assertThat(clients.awaitChangeSince(before)).isLessThan(NEW_LEADER);
-        killed.start();
+
+        TestPeer survivor = peers.besides(first);
+        TestPeer second = peers.besides(first, survivor);
+        second.kill();
+        assertThat(survivor.post("/pins/" + RaftPeers.cid("without a majority")).status())
+                .isEqualTo(503);
+        assertThat(survivor.get("/allocations/" + RaftPeers.cid("meanwhile")).status())
+                .isEqualTo(200);
+
+        first.startWithoutWaiting();
+        second.start();
+        first.awaitReady();
+        awaitWrites();
     }
 
     private void injectAnyFault(Random random) throws InterruptedException {
@@ -198,6 +218,9 @@ class RaftHistoryTest {
         TestPeer one = peers.besides(silent);
         TestPeer other = peers.besides(silent, one);
         assertThat(List.of(pin(one, "one"), pin(other, "other"))).containsOnly(200);
+        Set<String> expected = RaftPeers.pins(other);
+        assertThat(expected).contains(RaftPeers.cid("one"), RaftPeers.cid("other"));
+        expected.add(RaftPeers.cid("then"));
 
         Program.signal("STOP", silent.pid());
         CompletableFuture<Integer> pin = CompletableFuture.supplyAsync(() -> pin(one, "then"));
@@ -209,7 +232,7 @@ class RaftHistoryTest {
         assertThat(removal).succeedsWithin(RaftPeers.LIMIT).isEqualTo(new Rest.Answer(204, ""));
         Program.signal("CONT", silent.pid());
         assertThat(silent.awaitEnd()).as("it learns that it was removed").isZero();
-        assertThat(RaftPeers.pins(other)).contains(RaftPeers.cid("one"), RaftPeers.cid("other"), RaftPeers.cid("then"));
+        assertThat(RaftPeers.pins(other)).isEqualTo(expected);
     }
 
     private TestPeer leader() {
@@ -217,7 +240,7 @@ class RaftHistoryTest {
     }
 
     private static int pin(TestPeer asked, String text) {
-        return RaftFaultsTest.status(asked, RaftPeers.cid(text));
+        return RaftPeers.pin(asked, RaftPeers.cid(text));
     }
 
     private static void refuses(TestPeer peer, String text) throws Exception {

@@ -13,6 +13,8 @@
  */
 package org.pinion.itests.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,6 +26,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -137,6 +142,41 @@ record RaftPeers(List<TestPeer> all) implements AutoCloseable {
                 .filter(peer -> !List.of(others).contains(peer))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** As when a new version is installed: clients use the other peers, which make them wait at most. */
+    void stopWhileOthersAreAsked(TestPeer stopped, Duration atMost) throws Exception {
+        AtomicBoolean enough = new AtomicBoolean();
+        List<String> failures = new CopyOnWriteArrayList<>();
+        AtomicLong longest = new AtomicLong();
+        TestPeer one = besides(stopped);
+        TestPeer other = besides(stopped, one);
+        Thread client = new Thread(() -> {
+            for (int i = 0; !enough.get(); i++) {
+                TestPeer asked = i % 2 == 0 ? one : other;
+                long start = System.nanoTime();
+                int status = pin(asked, RaftPeers.cid("while " + stopped.name() + " stops " + i));
+                longest.accumulateAndGet(System.nanoTime() - start, Math::max);
+                if (status != 200) {
+                    failures.add(asked.name() + " answered " + status);
+                }
+            }
+        });
+        client.start();
+        assertThat(stopped.stop()).isZero();
+        enough.set(true);
+        client.join();
+        assertThat(failures).isEmpty();
+        assertThat(Duration.ofNanos(longest.get())).isLessThan(atMost);
+    }
+
+    /** Pins a CID, and returns the status of the response, or 0 without one. */
+    static int pin(TestPeer asked, String cid) {
+        try {
+            return asked.post("/pins/" + cid).status();
+        } catch (Exception noAnswer) {
+            return 0;
+        }
     }
 
     /** The CIDs in a peer's pin set; each once, or this fails. */

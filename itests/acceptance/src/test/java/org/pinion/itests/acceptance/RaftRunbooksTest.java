@@ -316,14 +316,15 @@ class RaftRunbooksTest {
 
     @Test
     @Order(15)
-    void aFormerMemberStartsWithoutPinsAndKeepsItsContent() throws Exception {
-        b.with("CLUSTER_CLOSEDUNTILJOINED", "false").start();
+    void aRemovedMemberStartsWithoutPinsAndKeepsItsContent() throws Exception {
+        Runbook.replaceSection(c, CHANGE_CONSENSUS.block(1));
+        c.with("CLUSTER_CLOSEDUNTILJOINED", "false").start();
+        peers = List.of(a, c);
 
-        assertThat(RaftPeers.pins(b)).isEmpty();
-        // Its only copies moved to A when it left.
+        assertThat(RaftPeers.pins(c)).isEmpty();
         OnlyCopies kept = new OnlyCopies();
-        kept.expect(b, first);
-        kept.assertSurviveGc(b);
+        kept.expect(c, first);
+        kept.assertSurviveGc(c);
     }
 
     @Test
@@ -331,11 +332,11 @@ class RaftRunbooksTest {
     void anEarlierPinSetComesBackAndAJoiningPeerGivesUpItsOwnButNoContent() throws Exception {
         OnlyCopies later = new OnlyCopies();
         later.add(a);
-        later.add(b);
+        later.add(c);
         stopMembers();
 
         new Runbook(peers).run("operate/backup.md", "Earlier pin sets under Raft");
-        b.start("--bootstrap", a.clusterAddress());
+        c.start("--bootstrap", a.clusterAddress());
 
         for (TestPeer peer : peers) {
             assertThat(RaftPeers.pins(peer)).isEqualTo(pinsBeforeTheRebuild);
@@ -347,6 +348,22 @@ class RaftRunbooksTest {
 
     @Test
     @Order(17)
+    void aPeerStartsWithoutPinsAfterACleanupAndAnEmptyImportAndKeepsItsContent() throws Exception {
+        OnlyCopies kept = new OnlyCopies();
+        kept.add(a);
+        stopMembers();
+
+        assertThat(a.service("state", "cleanup", "-f").err()).contains("raft.old.0");
+        a.service("state", "import", "-f", folder.resolve("empty.jsonl").toString())
+                .expectSuccess();
+        peers = List.of(a.start());
+
+        assertThat(RaftPeers.pins(a)).isEmpty();
+        kept.assertSurviveGc(a);
+    }
+
+    @Test
+    @Order(18)
     void aCopyOfARunningPeerIsTheWholePinSet() throws IOException {
         PeerReset.removeContent(peers);
 
