@@ -95,6 +95,11 @@ final class DamagedBlocksScenario {
         String largeCid = add(large);
         flushMemtables();
         cluster.peers().forEach(TestPeer::stop);
+        // The earlier salvage and repairs have left no damage.
+        assertThat(new Runbook(List.of(rocks))
+                        .run("operate/recovery.md", "Verify a stopped peer")
+                        .get(0))
+                .contains("datastore: fine");
         flip(rocks, ".sst", small, 0);
         assertThat(rocks.service("state", "verify", "--blocks").out()).contains("pin " + smallCid + " is incomplete");
 

@@ -91,16 +91,14 @@ class DamagedStoreTest {
     @Order(1)
     void addedContentSurvivesAPowerLoss() throws Exception {
         assumeTrue(power.isPresent(), "power loss is simulated only on Linux with a C compiler");
-        Random random = new Random(4);
         Map<TestPeer, List<Content>> added = new HashMap<>();
         for (TestPeer peer : cluster.peers()) {
-            added.put(
-                    peer,
-                    List.of(cluster.add(peer, random, 1000, 1, peer), cluster.add(peer, random, 9 << 20, 1, peer)));
-            added.get(peer).forEach(cluster::awaitReplicated);
+            cluster.awaitFreeSpace(peer, bytes -> bytes > 0);
         }
-
-        cluster.peers().forEach(TestPeer::kill);
+        for (TestPeer peer : cluster.peers()) {
+            added.put(peer, List.of(addOnlyCopy(peer, 1000), addOnlyCopy(peer, 9 << 20)));
+            peer.kill();
+        }
         power.get().cutBack();
 
         added.forEach((peer, contents) -> {
@@ -141,7 +139,10 @@ class DamagedStoreTest {
                 .contains("CURRENT names MANIFEST-", "datastore: fine");
 
         Path away = Files.move(store.resolve("packs"), folder.resolve("away"));
-        assertRefusedUntouched(rocks, store, "packs/000/");
+        assertThat(assertRefusedUntouched(rocks, store, "packs/000/"))
+                .containsAnyOf(DiskFaults.files(away, ".*seg").stream()
+                        .map(file -> "packs/" + away.relativize(file))
+                        .toArray(String[]::new));
         assertThat(rocks.service("salvage").out()).contains("packs are missing");
         rocks.start();
         cluster.awaitHealthy();
@@ -254,6 +255,15 @@ class DamagedStoreTest {
         }
     }
 
+    private static Content addOnlyCopy(TestPeer peer, int size) throws IOException {
+        byte[] bytes = ScanResult.value(size + cluster.peers().indexOf(peer), size);
+        String file = Files.write(folder.resolve("only"), bytes).toString();
+        String cid = peer.ctl(
+                        "add", "-Q", "--local", "--wait", "--rmin=1", "--rmax=1", "--allocations=" + peer.id(), file)
+                .expectSuccess();
+        return new Content(cid.strip(), bytes);
+    }
+
     private static String add(TestPeer peer, int number) throws IOException {
         Path file = Files.write(folder.resolve("file" + number), ScanResult.value(number, 1000));
         return peer.ctl("add", "-Q", "--local", "--wait", file.toString())
@@ -273,7 +283,8 @@ class DamagedStoreTest {
         throw new AssertionError("no file " + name + " has that content");
     }
 
-    private static void assertRefusedUntouched(TestPeer peer, Path store, String fault) throws IOException {
+    /** Returns the message. */
+    private static String assertRefusedUntouched(TestPeer peer, Path store, String fault) throws IOException {
         Map<String, String> before = DiskFaults.fingerprint(store);
 
         Program.Result export = peer.service("state", "export");
@@ -281,6 +292,7 @@ class DamagedStoreTest {
         assertThat(export.exitCode()).isEqualTo(1);
         assertThat(export.err()).contains(fault, "Nothing was changed", "ipfs-cluster-service salvage");
         assertThat(DiskFaults.fingerprint(store)).isEqualTo(before);
+        return export.err();
     }
 
     private static void awaitProblem(TestPeer peer, String text) {

@@ -212,12 +212,14 @@ class TrashAndGcTest {
                 asked.get("/allocations?filter=all").body().lines().toList();
         unpin(cid);
         assertThat(asked.get("/allocations?filter=all").body()).doesNotContain("shard-pin");
+        cluster.await(
+                "the holder sees the unpins of all parts",
+                () -> holder.get("/allocations?filter=shard-pin,clusterdag-pin")
+                        .body()
+                        .strip());
 
-        // The holder's tracker moves the shards into the trash a moment after the unpin has arrived.
-        cluster.await("the pin is restored", () -> {
-            String result = holder.post("/trash/restore?pin=" + cid).body();
-            return result.contains("restored " + cid) ? "" : result;
-        });
+        assertThat(holder.post("/trash/restore?pin=" + cid).body()).contains("restored " + cid);
+
         cluster.await("all parts are back", () -> {
             List<String> now =
                     asked.get("/allocations?filter=all").body().lines().toList();
