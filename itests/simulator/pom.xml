@@ -72,6 +72,11 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.consensus.raft</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.monitor.pubsubmon</artifactId>
       <scope>test</scope>
     </dependency>

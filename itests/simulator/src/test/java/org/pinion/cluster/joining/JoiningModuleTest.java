@@ -14,37 +14,19 @@
 package org.pinion.cluster.joining;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.pinion.itests.simulator.SimulatedCluster.stub;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.pinion.cluster.common.Informers;
-import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.ProblemSources;
-import org.pinion.cluster.common.Registrations;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.itests.simulator.SimulatedPeer;
-import org.pinion.itests.simulator.SimulatedProcess;
-import org.pinion.itests.testkit.fakes.TestFolder;
-import org.pinion.libp2p.api.Host;
-import org.pinion.libp2p.api.Peerstore;
-import org.pinion.libp2p.api.Registration;
 import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.JoinSettings;
-import org.pinion.spi.config.PeerFolder;
-import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.JoinState;
-import org.pinion.spi.records.RecordSync;
 import org.pinion.toolkit.internal.TrustTables;
 
-/** Who is admitted, and when a peer has joined. The peers know each other only by their pings. */
+/** Who is admitted, and when a peer has joined.  */
 class JoiningModuleTest {
     private SimulatedCluster cluster;
 
@@ -53,51 +35,16 @@ class JoiningModuleTest {
         cluster.close();
     }
 
-    private SimulatedPeer start(SimulatedPeer peer, boolean founder) throws IOException {
-        TestFolder folder = new TestFolder(peer.folder());
-        if (founder) {
-            Files.createFile(Files.createDirectories(folder.own()).resolve(JoinSettings.FOUNDER_FILE));
-        }
-        peer.start();
-        SimulatedProcess process = peer.process();
-        process.services.put(PeerFolder.class, folder);
-        process.services.put(
-                RecordSync.class,
-                stub(
-                        RecordSync.class,
-                        Map.of(
-                                "hasReceived",
-                                none -> false,
-                                "isRefused",
-                                none -> false,
-                                "isOfferedBy",
-                                other -> true,
-                                "trustChanged",
-                                none -> null)));
-        Peerstore peerstore = peer.get(Host.class).peerstore();
-        Host host = stub(
-                Host.class,
-                Map.of("connections", none -> List.of(), "peerstore", none -> peerstore, "listen", listener ->
-                        (Registration) () -> {}));
-        process.services.add(Host.class, () -> host, Map.of("pinion.host", "cluster", "service.ranking", 1));
-        peer.override(Secrets.class, "clusterSecret", none -> Optional.of(new byte[32]));
-        peer.override(
-                ClusterConfig.class, "joining", none -> new JoinSettings(true, cluster.mode == Mode.CRDT, false, true));
-        JoiningModule module = new JoiningModule(new LocalPeer(
-                peer.id,
-                process.executors(),
-                process.executors().workers("calls", 1, 1),
-                process.parts,
-                new Informers(),
-                new ProblemSources()));
-        module.register(new Registrations(process.services.context()));
-        module.start();
+    private SimulatedPeer start(SimulatedPeer peer, boolean founder) {
+        cluster.joining = true;
+        (founder ? peer.allowFounding() : peer).start();
         return peer;
     }
 
     private SimulatedPeer other(boolean follower) {
         SimulatedPeer peer = cluster.addPeer();
         peer.follower = follower;
+        peer.bootstrap.addAll(cluster.peers.subList(0, peer.index));
         peer.start();
         cluster.settle();
         return peer;
@@ -113,7 +60,7 @@ class JoiningModuleTest {
     }
 
     @Test
-    void writersAreAdmittedUntilAFollowerShowsUpAndARemovedOneStaysOut() throws IOException {
+    void writersAreAdmittedUntilAFollowerShowsUpAndARemovedOneStaysOut() {
         cluster = new SimulatedCluster(Mode.CRDT, 1);
         SimulatedPeer founder = start(cluster.addPeer(), true);
         SimulatedPeer removed = other(false);
@@ -131,7 +78,7 @@ class JoiningModuleTest {
     }
 
     @Test
-    void aRestartedMemberWaitsForTheNewsThatTheAdmissionHasEnded() throws IOException {
+    void aRestartedMemberWaitsForTheNewsThatTheAdmissionHasEnded() {
         cluster = new SimulatedCluster(Mode.CRDT, 1);
         SimulatedPeer founder = start(cluster.addPeer(), true);
         SimulatedPeer member = other(false);
@@ -149,7 +96,7 @@ class JoiningModuleTest {
     }
 
     @Test
-    void aJoiningPeerAdmitsNobodyAndAnImportEndsItsWait() throws IOException {
+    void aJoiningPeerAdmitsNobodyAndAnImportEndsItsWait() {
         cluster = new SimulatedCluster(Mode.CRDT, 1);
         SimulatedPeer empty = start(cluster.addPeer(), false);
         other(false);
@@ -162,7 +109,7 @@ class JoiningModuleTest {
     }
 
     @Test
-    void emptyRaftPeersDoNotOpenEachOtherUntilOneMayFoundTheCluster() throws IOException {
+    void emptyRaftPeersDoNotOpenEachOtherUntilOneMayFoundTheCluster() {
         cluster = new SimulatedCluster(Mode.RAFT, 1);
         SimulatedPeer a = start(cluster.addPeer(), false);
         SimulatedPeer b = start(cluster.addPeer(), false);

@@ -13,39 +13,17 @@
  */
 package org.pinion.itests.simulator;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
-import org.pinion.spi.ClusterException;
 
-/** Carries changes to the peers, late and in causal order. Any peer that has a change passes it on. */
-public final class ReplicationLog {
-    private static final Duration RETRY = Duration.ofSeconds(1);
-
-    private final SimulatedCluster cluster;
+/** Raft's log, or the nodes of the CRDT's DAG, in causal order. Under CRDT a peer gets a node from any trusted peer that has it. */
+public final class ReplicationLog extends Replication {
     private final List<Consumer<SimulatedConsensus>> changes = new ArrayList<>();
-    private final Map<SimulatedPeer, BitSet> applied = new HashMap<>();
-    private final Set<SimulatedPeer> held = new HashSet<>();
-    private final Set<SimulatedPeer> scheduled = new HashSet<>();
 
     ReplicationLog(SimulatedCluster cluster) {
-        this.cluster = cluster;
-    }
-
-    /** Keeps changes from these peers, or from all if none is named, while their other traffic flows. */
-    public void hold(SimulatedPeer... peers) {
-        held.addAll(peers.length == 0 ? cluster.peers : List.of(peers));
-    }
-
-    public void release() {
-        held.clear();
-        deliver();
+        super(cluster);
     }
 
     public int size() {
@@ -55,61 +33,48 @@ public final class ReplicationLog {
     /** {@code author} has applied the change already; it is null under Raft, where every peer applies the log. */
     void append(SimulatedPeer author, Consumer<SimulatedConsensus> change) {
         if (author != null) {
-            applied(author).set(changes.size());
+            author.applied.set(changes.size());
         }
         changes.add(change);
         deliver();
     }
 
-    private BitSet applied(SimulatedPeer peer) {
-        return applied.computeIfAbsent(peer, none -> new BitSet());
-    }
-
-    int appliedBy(SimulatedPeer peer) {
-        return applied(peer).cardinality();
-    }
-
-    private boolean lacksChanges(SimulatedPeer peer) {
-        return appliedBy(peer) < changes.size();
-    }
-
+    @Override
     boolean isDelivered() {
-        return cluster.peers.stream().noneMatch(this::lacksChanges);
+        List<SimulatedPeer> members = cluster.members();
+        return members.stream()
+                .allMatch(peer -> cluster.mode == SimulatedCluster.Mode.RAFT
+                        ? peer.applied.cardinality() == size()
+                        : peer.applied.equals(members.get(0).applied));
     }
 
-    void deliver() {
-        cluster.peers.forEach(peer -> deliverAfter(cluster.latency(), peer));
+    @Override
+    boolean canReceive(SimulatedPeer peer) {
+        return next(peer) >= 0;
     }
 
-    private void deliverAfter(Duration delay, SimulatedPeer peer) {
-        if (lacksChanges(peer) && scheduled.add(peer)) {
-            cluster.loop.schedule(delay, () -> {
-                scheduled.remove(peer);
-                try {
-                    catchUp(peer);
-                } catch (ClusterException diskFull) {
-                    deliverAfter(RETRY, peer);
-                }
-            });
+    @Override
+    void receive(SimulatedPeer peer) {
+        int next = next(peer);
+        changes.get(next).accept(peer.process().consensus);
+        peer.applied.set(next);
+    }
+
+    /** The first change that a peer lacks and can get, or -1. */
+    private int next(SimulatedPeer peer) {
+        int first = peer.applied.nextClearBit(0);
+        if (first == size()) {
+            return -1;
         }
-    }
-
-    private void catchUp(SimulatedPeer peer) {
-        BitSet own = applied(peer);
-        for (int next = own.nextClearBit(0);
-                next < changes.size() && !held.contains(peer);
-                next = own.nextClearBit(next + 1)) {
-            if (canFetch(peer, next)) {
-                changes.get(next).accept(peer.process().consensus);
-                own.set(next);
-            }
+        if (cluster.mode == SimulatedCluster.Mode.RAFT) {
+            return cluster.hasQuorum(peer) ? first : -1;
         }
-    }
-
-    private boolean canFetch(SimulatedPeer peer, int change) {
-        return cluster.mode == SimulatedCluster.Mode.RAFT
-                ? cluster.hasQuorum(peer)
-                : cluster.peers.stream()
-                        .anyMatch(other -> applied(other).get(change) && cluster.connected(peer, other));
+        BitSet offered = new BitSet();
+        cluster.peers.stream()
+                .filter(other -> cluster.connected(peer, other)
+                        && peer.process().consensus.isTrusted(other.id))
+                .forEach(other -> offered.or(other.applied));
+        offered.andNot(peer.applied);
+        return offered.nextSetBit(first);
     }
 }

@@ -45,6 +45,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Folders;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.ClusterHealth;
 import org.pinion.state.JsonOfflineState;
 import org.pinion.state.JsonPinText;
 
@@ -72,12 +73,21 @@ public final class SimulatedCluster implements AutoCloseable {
     public final ReplicationLog pinLog = new ReplicationLog(this);
 
     /** Carries the changes of records. Under Raft it is the same log. */
-    public final ReplicationLog recordLog;
+    public final Replication recordLog;
 
     /** Applies to the peers that start afterwards. */
     public boolean repinning = true;
     /** Under CRDT, the conditional writes of a peer within this time share a commit. */
     public Duration commitTime = Duration.ZERO;
+
+    /**
+     * Whether the peers that start afterwards join, and admit each other by the secret, as a new service.json says. The first peer founds
+     * the cluster. Otherwise all peers are in {@code trusted_peers}.
+     */
+    public boolean joining;
+
+    /** Whether the peers that start afterwards run the checks behind {@link ClusterHealth}. */
+    public boolean checksHealth;
 
     final EventLoop loop;
     final Path folder;
@@ -88,13 +98,16 @@ public final class SimulatedCluster implements AutoCloseable {
     /** The peers that have left Raft's configuration. */
     final Set<PeerId> removed = new HashSet<>();
 
+    /** The peers whose removal all members know of, and those that are lost for good. */
+    final Set<SimulatedPeer> former = new HashSet<>();
+
     private final Map<String, Map<String, Object>> sections = new HashMap<>();
     private Set<SimulatedPeer> isolated = Set.of();
 
     public SimulatedCluster(Mode mode, long seed) {
         this.mode = mode;
         loop = new EventLoop(seed);
-        recordLog = mode == Mode.RAFT ? pinLog : new ReplicationLog(this);
+        recordLog = mode == Mode.RAFT ? pinLog : new RecordExchange(this);
         try {
             folder = Files.createTempDirectory("pinion-simulator");
         } catch (IOException e) {
@@ -118,7 +131,14 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** Starts more peers, and lets all hear of each other. */
     public SimulatedCluster start(int count) {
-        Stream.generate(this::addPeer).limit(count).toList().forEach(SimulatedPeer::start);
+        for (SimulatedPeer peer : Stream.generate(this::addPeer).limit(count).toList()) {
+            if (joining && peer.index == 0) {
+                peer.allowFounding();
+            } else if (joining) {
+                peer.bootstrap.add(peer(0));
+            }
+        }
+        peers.subList(peers.size() - count, peers.size()).forEach(SimulatedPeer::start);
         run(PING.multipliedBy(2).plusSeconds(1));
         return this;
     }
@@ -160,6 +180,11 @@ public final class SimulatedCluster implements AutoCloseable {
         return one.isUp() && other.isUp() && isolated.contains(one) == isolated.contains(other);
     }
 
+    /** The peers that are expected to get every change. */
+    List<SimulatedPeer> members() {
+        return peers.stream().filter(peer -> !former.contains(peer)).toList();
+    }
+
     List<SimulatedPeer> voters() {
         return peers.stream().filter(peer -> !removed.contains(peer.id)).toList();
     }
@@ -175,7 +200,7 @@ public final class SimulatedCluster implements AutoCloseable {
         recordLog.deliver();
     }
 
-    /** Whether every peer has every change. */
+    /** Whether every member has every change. */
     public boolean isConverged() {
         return pinLog.isDelivered() && recordLog.isDelivered();
     }

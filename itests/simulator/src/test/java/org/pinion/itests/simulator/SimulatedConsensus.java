@@ -15,17 +15,13 @@ package org.pinion.itests.simulator;
 
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pinion.consensus.common.ChangeFeed;
 import org.pinion.consensus.common.RecordChange;
-import org.pinion.consensus.common.RecordJournal;
-import org.pinion.consensus.common.RecordPolicies;
-import org.pinion.consensus.common.RecordRows;
+import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -36,14 +32,11 @@ import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.TrustPolicy;
-import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
-import org.pinion.toolkit.internal.TrustTables;
 
 /** What the simulated CRDT and Raft have in common. Both keep the real rows on the peer's disk. */
 abstract class SimulatedConsensus extends StoredRecords
@@ -55,7 +48,7 @@ abstract class SimulatedConsensus extends StoredRecords
     final PinStateComponent state;
     final PinCodec codec = new ProtobufPinCodec();
     final ChangeFeed feed;
-    private Map<PeerId, Boolean> recordedTrust;
+    final RecordFeed recordFeed;
 
     SimulatedConsensus(SimulatedProcess process, PinStateComponent state) {
         this.process = process;
@@ -63,11 +56,11 @@ abstract class SimulatedConsensus extends StoredRecords
         peer = process.peer;
         cluster = peer.cluster;
         feed = new ChangeFeed(() -> process.all(PinsetListener.class));
-        readTrust();
+        recordFeed = new RecordFeed(this::recordListeners);
     }
 
-    private void readTrust() {
-        recordedTrust = TrustRecord.readAll(RecordRows.records(process.store, TrustRecord.TABLE, ""));
+    List<RecordListener> recordListeners() {
+        return process.all(RecordListener.class);
     }
 
     /** Writes a pin, or removes it if {@code pin} is null. */
@@ -113,17 +106,6 @@ abstract class SimulatedConsensus extends StoredRecords
                 .thenCompose(written -> after(peer.afterRecordWrite, () -> CompletableFuture.completedFuture(written)));
     }
 
-    final void apply(RecordChange change) {
-        WriteBatch batch = new WriteBatch(new RecordPolicies(store()).purpose(List.of(change)));
-        RecordRows.stageMergeable(batch, change, 0);
-        new RecordJournal(store()).stage(batch, List.of(change));
-        store().write(batch, Datastore.Durability.SYNC);
-        if (change.table().equals(TrustRecord.TABLE)) {
-            readTrust();
-        }
-        process.all(RecordListener.class).forEach(listener -> listener.changed(change.table(), change.key()));
-    }
-
     @Override
     protected Datastore store() {
         return process.store;
@@ -142,23 +124,5 @@ abstract class SimulatedConsensus extends StoredRecords
     @Override
     public CompletionStage<Void> ready() {
         return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public boolean isTrusted(PeerId other) {
-        boolean ignoresRecords = other.equals(peer.id)
-                || cluster.mode == SimulatedCluster.Mode.RAFT
-                || peer.trusts.test(TrustTables.STRANGER);
-        return peer.trusts.test(other) && (ignoresRecords || recordedTrust.getOrDefault(other, true));
-    }
-
-    @Override
-    public void trust(PeerId other) {
-        peer.trusts = peer.trusts.or(other::equals);
-    }
-
-    @Override
-    public void distrust(PeerId other) {
-        peer.trusts = peer.trusts.and(Predicate.not(other::equals));
     }
 }

@@ -13,20 +13,25 @@
  */
 package org.pinion.itests.simulator;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.pinion.consensus.common.RecordChange;
-import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.SetKey;
+import org.pinion.consensus.crdt.records.SimulatedRecordLog;
 import org.pinion.consensus.crdt.replica.PinOperation;
 import org.pinion.consensus.crdt.replica.Replica;
 import org.pinion.consensus.crdt.replica.ReplicaStorage;
+import org.pinion.consensus.crdt.support.CrdtSettings;
+import org.pinion.consensus.crdt.support.TrustedPeers;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -36,17 +41,30 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.records.RecordSync;
 import org.pinion.state.PinStateComponent;
+import org.pinion.toolkit.internal.TrustTables;
 
-/** The real replica of the Merkle-CRDT, whose nodes travel through a {@link ReplicationLog}. */
-final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster {
+/** The real replica of the Merkle-CRDT, whose nodes travel through a {@link ReplicationLog}, and the real log of records. */
+final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, RecordSync {
     private final Replica replica;
+    private final TrustedPeers trusted;
+    private final SimulatedRecordLog records;
+    private final RecordExchange exchange;
     private final Map<SetKey, PinOperation> group = new LinkedHashMap<>();
+    private boolean received;
 
     SimulatedCrdt(SimulatedProcess process, PinStateComponent state) {
         super(process, state);
+        trusted = new TrustedPeers(peer.id, listing(false, Set.of()));
+        trusted.loadInvited(store());
+        records = new SimulatedRecordLog(store(), recordFeed);
+        exchange = (RecordExchange) cluster.recordLog;
+        exchange.opened(peer, records);
         replica = new Replica(new ReplicaStorage(store(), state, state, codec));
         while (replica.hasPinsToAdopt()) {
             announce(replica.adopt());
@@ -124,17 +142,67 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster {
 
     @Override
     CompletionStage<Void> log(RecordChange change) {
-        RecordRows.Stored old = RecordRows.find(store(), change.name());
-        RecordChange stamped = change.at(Math.max(
-                peer.now().toEpochMilli(), old == null ? 1 : old.change().clock() + 1));
-        apply(stamped);
-        cluster.recordLog.append(peer, other -> {
-            RecordRows.Stored known = RecordRows.find(other.store(), change.name());
-            if (known == null || stamped.supersedes(known.change())) {
-                other.apply(stamped);
-            }
-        });
+        records.write(change, peer.now().toEpochMilli());
+        cluster.replicate();
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    List<RecordListener> recordListeners() {
+        RecordListener trust = (table, key) -> {
+            if (table.equals(TrustRecord.TABLE)) {
+                trusted.loadInvited(store());
+            }
+        };
+        return Stream.concat(Stream.of(trust), super.recordListeners().stream()).toList();
+    }
+
+    @Override
+    public Optional<String> unavailable() {
+        return super.unavailable().or(() -> isRefused() ? Optional.of("this peer is not trusted") : Optional.empty());
+    }
+
+    @Override
+    public boolean hasReceived() {
+        received |= exchange.isCaughtUp(peer);
+        return received;
+    }
+
+    @Override
+    public boolean isRefused() {
+        return exchange.isRefused(peer);
+    }
+
+    @Override
+    public boolean isOfferedBy(PeerId other) {
+        return !cluster.peer(other).follower;
+    }
+
+    @Override
+    public void trustChanged() {
+        cluster.replicate();
+    }
+
+    @Override
+    public boolean isTrusted(PeerId other) {
+        trusted.configure(
+                listing(peer.trusts.test(TrustTables.STRANGER), peer.trusts.test(other) ? Set.of(other) : Set.of()));
+        return trusted.isTrusted(other);
+    }
+
+    private static CrdtSettings listing(boolean everybody, Set<PeerId> peers) {
+        return new CrdtSettings(
+                "", everybody, peers, 0, Duration.ZERO, 0, Duration.ZERO, Duration.ZERO, "", Duration.ZERO);
+    }
+
+    @Override
+    public void trust(PeerId other) {
+        trusted.trust(other);
+    }
+
+    @Override
+    public void distrust(PeerId other) {
+        trusted.distrust(other);
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.MessageValidator;
 import org.pinion.libp2p.api.PeerInfo;
@@ -60,14 +61,34 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
         server = new RpcDispatch(process.parts);
     }
 
-    /** A host that only identifies every peer as Pinion, which decides how statuses are streamed from it. */
-    static Host host() {
+    /** A host without streams or events. It identifies every peer as Pinion, which decides how statuses are streamed from it. */
+    Host host() {
         Peerstore peerstore = SimulatedCluster.stub(
                 Peerstore.class,
                 Map.of(
                         "info",
                         id -> Optional.of(new PeerInfo((PeerId) id[0], Set.of(), List.of(), "pinion/simulated", ""))));
-        return SimulatedCluster.stub(Host.class, Map.of("peerstore", none -> peerstore));
+        Registration ignored = () -> {};
+        return SimulatedCluster.stub(
+                Host.class,
+                Map.of(
+                        "peerstore",
+                        none -> peerstore,
+                        "listen",
+                        listener -> ignored,
+                        "handle",
+                        handler -> null,
+                        "connections",
+                        none -> connections()));
+    }
+
+    private List<Connection> connections() {
+        return cluster.peers.stream()
+                .filter(other -> other != peer && cluster.connected(peer, other))
+                .map(other -> SimulatedCluster.stub(
+                        Connection.class,
+                        Map.of("remotePeer", none -> other.id, "isOpen", none -> true, "limited", none -> false)))
+                .toList();
     }
 
     private void send(SimulatedPeer to, Consumer<SimulatedProcess> delivery) {

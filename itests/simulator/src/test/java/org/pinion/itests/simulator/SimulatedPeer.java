@@ -13,12 +13,16 @@
  */
 package org.pinion.itests.simulator;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -37,10 +41,12 @@ import org.junit.platform.commons.support.ReflectionSupport;
 import org.osgi.framework.Constants;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.events.Event;
@@ -75,8 +81,14 @@ public final class SimulatedPeer {
     /** The sections whose components refuse every change. */
     public final Set<String> refusing = new HashSet<>();
 
+    /** The peers of its {@code --bootstrap}. */
+    public final List<SimulatedPeer> bootstrap = new ArrayList<>();
+
     public Duration clockOffset = Duration.ZERO;
+
+    /** Its {@code trusted_peers}. */
     public Predicate<PeerId> trusts;
+
     public boolean follower;
 
     /** Whether the datastore refuses every write that does not free space, and the node all new content. */
@@ -95,6 +107,9 @@ public final class SimulatedPeer {
 
     public final Datastore disk = new TrackerFakes.Store();
 
+    /** The changes of {@link SimulatedCluster#pinLog} that are on its disk. */
+    final BitSet applied = new BitSet();
+
     private SimulatedProcess process;
 
     SimulatedPeer(SimulatedCluster cluster, int index) {
@@ -102,7 +117,7 @@ public final class SimulatedPeer {
         this.index = index;
         id = TrackerFakes.peer(index + 1);
         node = new SimulatedNode(this);
-        trusts = other -> cluster.peers.stream().anyMatch(member -> member.id.equals(other));
+        trusts = other -> !cluster.joining && cluster.peers.stream().anyMatch(member -> member.id.equals(other));
     }
 
     /** Starts the process, after killing one that runs. */
@@ -111,6 +126,17 @@ public final class SimulatedPeer {
         process = new SimulatedProcess(this);
         process.start();
         cluster.replicate();
+    }
+
+    /** Lets its next start found a cluster, as {@code init} does. */
+    public SimulatedPeer allowFounding() {
+        try {
+            Files.createFile(
+                    Files.createDirectories(new TestFolder(folder()).own()).resolve(JoinSettings.FOUNDER_FILE));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return this;
     }
 
     /** Like kill -9: only the disk survives. */

@@ -47,8 +47,10 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.copies.PinsetDigests;
 import org.pinion.cluster.copies.UnderReplicatedPinService;
 import org.pinion.cluster.guards.GuardsComponent;
+import org.pinion.cluster.health.SimulatedHealth;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.jobs.JobsModule;
+import org.pinion.cluster.joining.JoiningModule;
 import org.pinion.cluster.membership.MembershipModule;
 import org.pinion.cluster.overview.OverviewEndpoint;
 import org.pinion.cluster.pinning.PinningModule;
@@ -58,6 +60,7 @@ import org.pinion.config.TestSection;
 import org.pinion.config.live.SimulatedConfig;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.informer.disk.DiskInformer;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.maintenance.rebalance.RebalanceComponent;
@@ -74,9 +77,12 @@ import org.pinion.spi.cluster.Health;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.PolicySettings;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.Event;
@@ -85,6 +91,7 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.informer.Informer;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
@@ -143,6 +150,8 @@ public final class SimulatedProcess {
                 Map.of(
                         "peerId",
                         none -> peer.id,
+                        "clusterSecret",
+                        none -> Optional.of(new byte[32]),
                         "value",
                         key -> Optional.ofNullable(peer.secrets.get((String) key[1]))));
         events = register(SimulatedCluster.stub(
@@ -152,11 +161,24 @@ public final class SimulatedProcess {
         config = new SimulatedConfig(peer, this::reconfigure);
         services.put(LiveConfig.class, config.running);
         services.put(PolicySettings.class, config.policy);
-        settings = settings();
-        services.put(ClusterConfig.class, () -> settings);
+        settings = readSettings();
+        services.put(ClusterConfig.class, new ClusterConfig() {
+            @Override
+            public ClusterSettings settings() {
+                return settings;
+            }
+
+            @Override
+            public JoinSettings joining() {
+                return peer.cluster.joining
+                        ? new JoinSettings(true, peer.cluster.mode == SimulatedCluster.Mode.CRDT, false, true)
+                        : JoinSettings.NONE;
+            }
+        });
+        services.put(PeerFolder.class, new TestFolder(peer.folder()));
         store = register(new SimulatedDisk(this));
         network = register(new SimulatedNetwork(this));
-        register(SimulatedNetwork.host());
+        register(network.host());
         register(peer.node);
         register(new ProtobufPinCodec());
         register(new JsonPinText());
@@ -188,7 +210,7 @@ public final class SimulatedProcess {
     }
 
     private void reconfigure() {
-        settings = settings();
+        settings = readSettings();
         SECTIONS.forEach((feature, label) -> invoke(components.get(feature), "modified", section(label)));
     }
 
@@ -224,7 +246,12 @@ public final class SimulatedProcess {
         jobs.register(registered);
         new MembershipModule(local, heartbeat, writer, pinning::recoverSoon, peer::kill)
                 .register(registered, () -> true);
-        PinsetDigests digests = new PinsetDigests(local);
+        if (peer.cluster.checksHealth) {
+            track(ProblemSource.class, local.problems()::setSource, local.problems()::unsetSource);
+        }
+        PinsetDigests digests = peer.cluster.checksHealth
+                ? SimulatedHealth.start(local, heartbeat, registered)
+                : new PinsetDigests(local);
         digests.register();
         registered.add(
                 EndpointProvider.class,
@@ -237,6 +264,17 @@ public final class SimulatedProcess {
         jobs.peerReady();
         pinning.peerReady();
         placement.peerReady();
+        if (peer.cluster.joining) {
+            JoiningModule joining = new JoiningModule(local);
+            joining.register(registered);
+            joining.start();
+            peer.get(JoinState.class).joined().thenRun(peer.cluster::replicate);
+        }
+    }
+
+    /** Whether the peer has opened its APIs and serves its records. */
+    public boolean hasJoined() {
+        return all(JoinState.class).stream().allMatch(state -> state.waiting().isEmpty());
     }
 
     /** Starts a bundle unless it runs. */
@@ -357,7 +395,7 @@ public final class SimulatedProcess {
         return properties;
     }
 
-    private ClusterSettings settings() {
+    private ClusterSettings readSettings() {
         SettingValues values = config.running.current().loaded().values("cluster");
         Duration unused = Duration.ofHours(1);
         Duration stateSync = Duration.ofSeconds(10);
@@ -384,6 +422,8 @@ public final class SimulatedProcess {
                 peer.follower,
                 List.of(),
                 "peerstore",
-                List.of());
+                peer.bootstrap.stream()
+                        .map(other -> Multiaddr.parse("/p2p/" + other.id))
+                        .toList());
     }
 }

@@ -15,14 +15,17 @@ package org.pinion.itests.simulator;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.RecordChange;
-import org.pinion.consensus.common.RecordPolicies;
+import org.pinion.consensus.raft.log.ConditionalCommand;
+import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -35,6 +38,7 @@ import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.state.PinState;
 import org.pinion.state.PinStateComponent;
 
 /** Raft as one ordered log. A write needs a quorum, and each peer applies the log with a lag of its own. */
@@ -42,8 +46,17 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     /** After this time a committed write succeeds although this peer has not applied it. */
     private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
+    private final RecordStorage records;
+
+    /** The pin set at the end of the log, against which the leader checks conditions. */
+    private final PinStorage leaders;
+
     SimulatedRaft(SimulatedProcess process, PinStateComponent state) {
         super(process, state);
+        records = new RecordStorage(new PinStorage(store(), state, state, codec), recordFeed);
+        PinState committed = SimulatedCluster.stub(
+                PinState.class, Map.of("get", cid -> Optional.ofNullable(cluster.committed.get((Cid) cid[0]))));
+        leaders = new PinStorage(store(), committed, state, codec);
     }
 
     @Override
@@ -56,18 +69,22 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
 
     @Override
     CompletionStage<Void> log(RecordChange change) {
-        // A real peer also checks its own disk before it proposes a record.
-        store().write(new WriteBatch(new RecordPolicies(store()).purpose(List.of(change))), Datastore.Durability.LATER);
-        return commit(other -> other.apply(change));
+        records.checkSpace(change);
+        return commit(other -> ((SimulatedRaft) other).apply(change));
+    }
+
+    private void apply(RecordChange change) {
+        records.apply(new WriteBatch(), List.of(change), batch -> store().write(batch, Datastore.Durability.LATER));
     }
 
     @Override
     CompletionStage<Boolean> log(PinWrite write) {
-        Cid cid = write.pin().cid();
-        if (!Objects.equals(cluster.committed.get(cid), write.read().stored())) {
+        ConditionalCommand command = ConditionalCommand.of(write, codec);
+        if (ConditionalCommand.check(List.of(command), leaders, Set.of()).isEmpty()) {
             return commit(other -> {}).thenApply(caughtUp -> false);
         }
-        return log(cid, write.intent() == PinWrite.Intent.REMOVE ? null : write.pin())
+        byte[] value = command.change().value();
+        return log(command.change().cid(), value == null ? null : codec.decode(value))
                 .thenApply(applied -> true);
     }
 
@@ -130,6 +147,17 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     }
 
     @Override
+    public boolean isTrusted(PeerId other) {
+        return peer.trusts.test(other) || cluster.joining;
+    }
+
+    @Override
+    public void trust(PeerId other) {}
+
+    @Override
+    public void distrust(PeerId other) {}
+
+    @Override
     public Optional<PeerId> leader() {
         return cluster.peers.stream()
                 .filter(other -> cluster.connected(peer, other) && cluster.hasQuorum(other))
@@ -142,13 +170,13 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
         return CompletableFuture.completedFuture(new QuorumState(
                 1,
                 leader().orElse(null),
-                cluster.peers.stream()
+                cluster.voters().stream()
                         .map(other -> new QuorumState.Member(
                                 other.id,
                                 cluster.pinLog.size(),
-                                cluster.pinLog.appliedBy(other),
+                                other.applied.cardinality(),
                                 -1,
-                                cluster.pinLog.size() - cluster.pinLog.appliedBy(other),
+                                cluster.pinLog.size() - other.applied.cardinality(),
                                 cluster.connected(peer, other) ? "" : "unreachable"))
                         .toList()));
     }

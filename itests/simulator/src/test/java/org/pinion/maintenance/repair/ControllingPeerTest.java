@@ -96,7 +96,9 @@ class ControllingPeerTest extends RepairFixture {
     @Test
     void aPeerThatTheOthersDoNotTrustLeavesControlToThem() {
         start(3);
-        cluster.peers.subList(1, 3).forEach(peer -> peer.trusts = other -> !other.equals(cluster.peer(0).id));
+        cluster.peers
+                .subList(1, 3)
+                .forEach(peer -> peer.trusts = List.of(cluster.peer(1).id, cluster.peer(2).id)::contains);
         // The simulated network does not authorize calls.
         cluster.peer(0).override(ReplicaMover.class, "failedCopies", peer -> {
             throw new ClusterException(ErrorCode.FORBIDDEN, peer[0] + " does not trust this peer");

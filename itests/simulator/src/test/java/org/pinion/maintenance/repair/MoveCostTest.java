@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +36,7 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.state.PinGroups;
 
 /** What a repair or drain costs the whole cluster follows the pins that move. */
@@ -86,16 +88,20 @@ class MoveCostTest extends RepairFixture {
         start(PEERS);
         cluster.peers.forEach(peer -> peer.node.fetchTime = Duration.ofMillis(20));
 
-        Cost added = costOf("new", () -> addPins(PEERS - 1));
-        Cost repaired = costOf("repaired", () -> {
+        Cost added = costOf(() -> addPins(PEERS - 1));
+        Cost repaired = costOf(() -> {
             cluster.peer(23).kill();
             awaitEmpty(23);
         });
-        Cost drained = costOf("drained", () -> {
+        Cost record = costOf(() ->
+                SimulatedCluster.await(cluster.peer(0).get(ClusterRecords.class).put("notes", "one", new byte[0])));
+        Cost drained = costOf(() -> {
             commands(0).leave("peer22", false, false).close();
             awaitEmpty(22);
         });
 
+        Map.of("new", added, "repaired", repaired, "drained", drained)
+                .forEach((what, cost) -> System.out.println("a " + what + " pin: " + cost.perPin()));
         assertThat(List.of(repaired, drained)).allSatisfy(moved -> {
             assertThat(moved.fetches).isEqualTo(PINS);
             assertThat(moved.commits).isLessThanOrEqualTo(2 * added.commits);
@@ -103,8 +109,8 @@ class MoveCostTest extends RepairFixture {
         });
         assertThat(repaired.calls).isLessThanOrEqualTo(PINS / 2);
         assertThat(repaired.writes).isLessThanOrEqualTo(2 * added.writes);
-        // The drained peer also retains, releases and unpins each copy, with one write each.
-        assertThat(drained.writes).isLessThanOrEqualTo(2 * added.writes + 3 * PINS);
+        // The drain is a record, and the drained peer retains, releases and unpins each copy, with one write each.
+        assertThat(drained.writes).isLessThanOrEqualTo(2 * added.writes + record.writes + 3 * PINS);
     }
 
     private void awaitEmpty(int index) {
@@ -138,12 +144,11 @@ class MoveCostTest extends RepairFixture {
         }
     }
 
-    private Cost costOf(String what, Runnable work) {
+    private Cost costOf(Runnable work) {
         Cost before = total();
         work.run();
         cluster.run(Duration.ofSeconds(10));
         Cost cost = total().minus(before);
-        System.out.println("a " + what + " pin: " + cost.perPin());
         return cost;
     }
 

@@ -1,0 +1,53 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import java.util.List;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordFeed;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.Datastore;
+
+/** Opens the real {@link RecordLog} to the simulator, which carries its pages without streams. */
+public final class SimulatedRecordLog {
+    private final RecordLog log;
+    private final RecordFeed feed;
+
+    public SimulatedRecordLog(Datastore store, RecordFeed feed) {
+        log = new RecordLog(store);
+        this.feed = feed;
+    }
+
+    public void write(RecordChange change, long nowMillis) {
+        feed.changed(log.write(List.of(change), nowMillis));
+    }
+
+    /** Whether the log of another peer has changes that this one has not read. */
+    public boolean isBehind(PeerId id, SimulatedRecordLog source) {
+        return source.log.hasChangesAfter(log.positionIn(id));
+    }
+
+    /** Merges the next page of another peer's log. If the disk refuses it, this merges its withdrawals and throws. */
+    public void mergePage(PeerId id, SimulatedRecordLog source) {
+        RecordProtocol.Page page = RecordProtocol.Page.decode(
+                source.log.pageAfter(log.positionIn(id)).encode());
+        try {
+            feed.changed(log.merge(id, page));
+        } catch (ClusterException diskFull) {
+            feed.changed(log.mergeUrgent(page));
+            throw diskFull;
+        }
+    }
+}
