@@ -13,6 +13,7 @@
  */
 package org.pinion.cluster.copies;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ public final class CopyCensus implements AutoCloseable {
     private final PinState state;
     private final Map<PeerId, PeerCopies> reports = new LinkedHashMap<>();
     private final List<PeerCopies> holders;
+    private long comparedNanos;
 
     /** {@code peers} are those whose missing copies are looked for. Any other peer is asked when a caller wants to know about it. */
     public CopyCensus(LocalPeer local, PinsetDigests digests, Collection<PeerId> peers) {
@@ -56,7 +58,15 @@ public final class CopyCensus implements AutoCloseable {
     }
 
     private void add(Collection<PeerId> peers) {
+        long began = local.executors().nanoTime();
         digests.compare(peers).forEach((peer, report) -> reports.put(peer, new PeerCopies(local, peer, report)));
+        comparedNanos += local.executors().nanoTime() - began;
+    }
+
+    /** The time so far that was no work for any peer: the waits for digests, and for peers that then failed. */
+    public Duration idleTime() {
+        return Duration.ofNanos(comparedNanos
+                + reports.values().stream().mapToLong(PeerCopies::timeoutNanos).sum());
     }
 
     private PeerCopies report(PeerId peer) {

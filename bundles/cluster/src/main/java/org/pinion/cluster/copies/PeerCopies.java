@@ -52,6 +52,7 @@ final class PeerCopies {
     private boolean ended;
     private boolean failed;
     private long waitedNanos;
+    private long timeoutNanos;
     private ReportedCopy otherwise;
 
     PeerCopies(LocalPeer local, PeerId peer, Report report) {
@@ -65,6 +66,11 @@ final class PeerCopies {
     /** Whether its rows are the pins that it has, and not those that it lacks. */
     boolean listsAll() {
         return report == Report.ALL_PINS && !failed;
+    }
+
+    /** How long the read took with which the peer failed; 0 if it has not. */
+    long timeoutNanos() {
+        return timeoutNanos;
     }
 
     /** The state of the pins that it does not mention. */
@@ -107,6 +113,7 @@ final class PeerCopies {
             }
             LOG.debug("{} did not report its copies: {}", peer, e.getMessage());
             failed = true;
+            timeoutNanos = local.executors().nanoTime() - began;
             otherwise = RpcFailures.isUnauthorized(e) ? ReportedCopy.UNVERIFIED : ReportedCopy.MISSING;
             return null;
         } finally {

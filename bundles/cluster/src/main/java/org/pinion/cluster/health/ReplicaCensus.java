@@ -13,6 +13,7 @@
  */
 package org.pinion.cluster.health;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -60,6 +61,7 @@ final class ReplicaCensus {
     private long tooFew;
     private long tooMany;
     private boolean skipped;
+    private Duration idleTime = Duration.ZERO;
 
     /**
      * The peers that can hold copies.
@@ -106,11 +108,17 @@ final class ReplicaCensus {
                 }
                 judge(copies);
             });
+            idleTime = census.idleTime();
         }
         Cid example = confirmed.stream().findFirst().orElse(null);
         Set<Cid> lacking = new HashSet<>(confirmed);
         lacking.addAll(suspected);
         return new Result(example == null ? 0 : tooFew, tooMany, example, lacking, skipped);
+    }
+
+    /** After {@link #count}: as {@link CopyCensus#idleTime}. */
+    Duration idleTime() {
+        return idleTime;
     }
 
     private void judge(Copies copies) {

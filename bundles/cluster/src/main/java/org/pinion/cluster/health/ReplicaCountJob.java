@@ -150,14 +150,15 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
     private Next step(JobRun run) {
         ClusterSettings settings = config.get().settings();
         long began = executors.nanoTime();
+        Duration idle = Duration.ZERO;
         try {
-            count(run, members(trust.get(), settings), settings);
+            idle = count(run, members(trust.get(), settings), settings);
         } catch (RuntimeException e) {
             // The next attempt waits for the pause and for settled members, like any other count.
             due = true;
             run.partlyFailed(e);
         }
-        end(began, settings);
+        end(began + idle.toNanos(), settings);
         return Next.IDLE;
     }
 
@@ -210,7 +211,8 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
         return true;
     }
 
-    private void count(JobRun run, ReplicaCensus.Members members, ClusterSettings settings) {
+    /** Returns the time that was spent on waiting, which earns no pause. */
+    private Duration count(JobRun run, ReplicaCensus.Members members, ClusterSettings settings) {
         Instant now = executors.clock().instant();
         Duration grace = settings.monitorPingInterval().multipliedBy(PINGS_UNTIL_KNOWN);
         Predicate<Pin> isNew = pin -> {
@@ -219,7 +221,8 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
         };
         ReplicaCensus.Result last = result;
         Set<Cid> earlier = last == null ? Set.of() : last.lacking();
-        ReplicaCensus.Result found = new ReplicaCensus(peer, members, isNew, earlier).count(digests, run);
+        ReplicaCensus census = new ReplicaCensus(peer, members, isNew, earlier);
+        ReplicaCensus.Result found = census.count(digests, run);
         result = found;
         if (found.skippedNew()) {
             changed = true;
@@ -227,6 +230,7 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
         if (!found.lacking().isEmpty() || found.tooMany() > 0) {
             due = true;
         }
+        return census.idleTime();
     }
 
     private synchronized void end(long beganNanos, ClusterSettings settings) {

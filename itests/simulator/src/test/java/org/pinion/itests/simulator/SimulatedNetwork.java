@@ -112,6 +112,9 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
         Cancellable timer = process.schedule(
                 cluster.peer(to).isUp() ? timeout : cluster.latency(),
                 () -> response.completeExceptionally(unreachable.get()));
+        if (cluster.peer(to).ignoresCalls && !to.equals(peer.id)) {
+            return response;
+        }
         send(
                 cluster.peer(to),
                 other -> CompletableFuture.completedFuture(other)

@@ -91,6 +91,9 @@ public final class SimulatedPeer {
 
     public boolean follower;
 
+    /** Whether it leaves all calls and queries without a response, while its pings go on. */
+    public boolean ignoresCalls;
+
     /** Whether the datastore refuses every write that does not free space, and the node all new content. */
     public boolean diskFull;
 
@@ -126,6 +129,13 @@ public final class SimulatedPeer {
         process = new SimulatedProcess(this);
         process.start();
         cluster.replicate();
+    }
+
+    /** Starts it with all other members in {@code --bootstrap}. */
+    void startAtMembers() {
+        bootstrap.clear();
+        cluster.members().stream().filter(other -> other != this).forEach(bootstrap::add);
+        start();
     }
 
     /** Lets its next start found a cluster, as {@code init} does. */
