@@ -186,7 +186,7 @@ public final class PeerConfiguration {
 
     private Map<PeerId, Boolean> invitedPeers() {
         ClusterRecords records = parts.of(ClusterRecords.class).now();
-        return records == null ? Map.of() : TrustRecord.readAll(records.scan(TrustRecord.TABLE, ""));
+        return records == null ? Map.of() : TrustRecord.readInForce(table -> records.scan(table, ""));
     }
 
     /** What started the framework exits with the code that it finds there. Returns at once. */

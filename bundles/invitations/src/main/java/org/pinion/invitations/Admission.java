@@ -121,7 +121,7 @@ final class Admission {
     private void grant(PeerId peer) {
         JoinSettings settings = config.get().joining();
         if (settings.listsTrustedPeers() && !settings.admitsBySecret()) {
-            trustRecords.set(peer, true);
+            trustRecords.trust(peer);
         } else {
             trustRecords.admit(peer, host.get().id());
         }
@@ -149,6 +149,7 @@ final class Admission {
     void trust(PeerId peer) {
         checkOther(peer, "start the peer with --bootstrap");
         grant(peer);
+        trustRecords.liftRemovals(peer);
     }
 
     /** Withdraws the trust in a peer on all members, and returns whether this peer trusts it nevertheless. */
@@ -162,7 +163,7 @@ final class Admission {
         }
         // First, or the peer could return at once with a new identity.
         trustRecords.endAdmission("the distrusted peer " + peer + " has the cluster secret");
-        trustRecords.set(peer, false);
+        trustRecords.distrust(peer);
         return trust.get().isTrusted(peer);
     }
 

@@ -106,7 +106,7 @@ final class MemberTables {
     /** The distrust comes first, or a ping between the two writes could readmit the peer. */
     void remove(PeerId peer, Removal removal) {
         if (removal.distrusted()) {
-            trust.set(peer, false);
+            trust.distrust(peer);
         }
         removals.put(peer.toString(), removal);
     }

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.ClusterBoundary;
+import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.cluster.heartbeat.MemberProfile;
 import org.pinion.cluster.heartbeat.PingValue;
 import org.pinion.common.BoundedMap;
@@ -63,13 +64,12 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
     private static final Duration POLL = Duration.ofMillis(100);
     /** A peer shows its cluster a moment after it is identified. After this time only its pings wake the job. */
     private static final Duration POLL_TIME = Duration.ofSeconds(5);
-    /** How long a restarted member waits for the records of the others, which may have ended the admission meanwhile. */
-    private static final Duration CATCH_UP_TIME = Duration.ofSeconds(10);
 
     private final LocalPeer local;
     private final Part<ClusterConfig> config;
     private final Part<NamedCluster> cluster;
     private final Part<RecordSync> sync;
+    private final Part<MemberList> memberList;
     private final ClusterBoundary boundary;
     private final TrustTables tables;
     private final JoinState join;
@@ -81,10 +81,9 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
     private volatile boolean unanswered;
     private volatile Map<PeerId, Boolean> recorded = Map.of();
     private volatile long identifiedNanos;
-    private @Nullable Start start;
 
-    /** When the records were first read, and whether they had no other member. */
-    private record Start(long nanos, boolean alone) {}
+    /** Whether the records had no other member when they were first read; null until then. */
+    private @Nullable Boolean startedAlone;
 
     AdmissionJob(LocalPeer local, JoinState join, JoinFiles files, TrustAdoption adoption) {
         this.local = local;
@@ -94,6 +93,7 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
         config = local.part(ClusterConfig.class);
         cluster = local.part(NamedCluster.class);
         sync = local.part(RecordSync.class);
+        memberList = local.part(MemberList.class);
         boundary = new ClusterBoundary(local);
         tables = new TrustTables(local.parts());
         identifiedNanos = local.executors().nanoTime();
@@ -145,10 +145,10 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
         recorded = tables.peers();
         Set<PeerId> members = new TreeSet<>(recorded.keySet());
         members.removeIf(peer -> peer.equals(local.id()) || !recorded.getOrDefault(peer, false));
-        Start first = start == null ? new Start(local.executors().nanoTime(), members.isEmpty()) : start;
-        start = first;
+        boolean alone = startedAlone == null ? members.isEmpty() : startedAlone;
+        startedAlone = alone;
         boolean ended = tables.hasAdmissionEnded();
-        Next next = settings.admitsBySecret() ? meetPeers(first, joined, ended) : Next.IDLE;
+        Next next = settings.admitsBySecret() ? meetPeers(alone, joined, ended) : Next.IDLE;
         open = settings.admitsBySecret() && (!ended || !joined || unanswered);
         if (joined) {
             files.saveTrusted(members);
@@ -156,7 +156,7 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
         return next;
     }
 
-    private Next meetPeers(Start first, boolean joined, boolean ended) {
+    private Next meetPeers(boolean alone, boolean joined, boolean ended) {
         Set<PeerId> connected = local.host().get().connections().stream()
                 .map(Connection::remotePeer)
                 .collect(Collectors.toSet());
@@ -166,22 +166,33 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
             // Such a peer stands for "*", which is unsafe now.
             reached.removeIf(peer -> MemberProbe.runsIpfsCluster(local.host().get(), peer));
         }
-        unanswered = !adoption.check(reached, joined && first.alone() && recorded.isEmpty());
+        unanswered = !adoption.check(reached, joined && alone && recorded.isEmpty());
         if (joined
                 && !ended
                 && config.get().joining().admitsBySecret()
                 && local.part(Secrets.class).get().clusterSecret().isPresent()) {
             Set<PeerId> writers = newWriters(reached);
-            if (!writers.isEmpty()
-                    && !first.alone()
-                    && !sync.get().hasReceived()
-                    && !hasPassed(CATCH_UP_TIME, first.nanos())) {
-                return Next.after(POLL);
+            if (!writers.isEmpty() && !alone && mayHaveMissedRemovals(connected)) {
+                // The pings of the waiting writers wake the job.
+                return hasPassed(POLL_TIME, identifiedNanos) ? Next.IDLE : Next.after(POLL);
             }
             writers.forEach(this::admit);
         }
         boolean undecided = unanswered || !recorded.keySet().containsAll(connected);
         return undecided && !hasPassed(POLL_TIME, identifiedNanos) ? Next.after(POLL) : Next.IDLE;
+    }
+
+    /**
+     * While this peer was off, the others may have removed a writer or ended the admission. It has to read the records of one of them first,
+     * unless none is left that keeps records.
+     */
+    private boolean mayHaveMissedRemovals(Set<PeerId> connected) {
+        MemberList list = memberList.get();
+        return !sync.get().hasReceived()
+                && list.remembered().stream()
+                        .anyMatch(member -> recorded.getOrDefault(member, false)
+                                && list.isAnnouncedWriter(member)
+                                && (sync.get().isOfferedBy(member) || !connected.contains(member)));
     }
 
     /** The peers without a record that present themselves as writers. There are none once a follower shows up. */

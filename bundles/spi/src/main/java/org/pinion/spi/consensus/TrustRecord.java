@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
@@ -34,6 +35,12 @@ public record TrustRecord(PeerId peer, boolean trusted) {
     /** The table of these records. */
     public static final String TABLE = "invited-peers";
 
+    /**
+     * The table with a row for each time that a peer was removed or distrusted. The key is the peer ID, a blank and a unique text. A peer
+     * with such a row is distrusted whatever {@link #TABLE} says, so no concurrent admission and no clock lifts a removal.
+     */
+    public static final String REMOVALS_TABLE = "distrusted-peers";
+
     /** The table whose keys are the IDs of the peers that have admitted a peer by invitation. It grants no trust. */
     public static final String INVITERS_TABLE = "inviting-peers";
 
@@ -45,23 +52,49 @@ public record TrustRecord(PeerId peer, boolean trusted) {
 
     private static final String TRUSTED = "trusted";
 
-    /** Reads all records of a cursor over {@link #TABLE}, and closes it. Keys that are no peer IDs are skipped. */
-    public static Map<PeerId, Boolean> readAll(Cursor<ClusterRecord> table) {
-        Map<PeerId, Boolean> trust = new TreeMap<>();
-        table.forEach(record -> parse(record).ifPresent(parsed -> trust.put(parsed.peer, parsed.trusted)));
+    /** Whether a change of a table can change the result of {@link #readInForce}. */
+    public static boolean dependsOn(String table) {
+        return table.equals(TABLE) || table.equals(REMOVALS_TABLE);
+    }
+
+    /**
+     * Whether each peer that has a record or a removal is trusted. Keys that name no peer are skipped. Blocks as the cursors do.
+     *
+     * @param tables opens a cursor over all rows of a table
+     */
+    public static Map<PeerId, Boolean> readInForce(Function<String, Cursor<ClusterRecord>> tables) {
+        Map<PeerId, Boolean> trust = readAll(tables.apply(TABLE));
+        tables.apply(REMOVALS_TABLE)
+                .forEach(row -> ofRemoval(row.key()).ifPresent(removal -> trust.put(removal.peer, false)));
         return trust;
     }
 
-    private static Optional<TrustRecord> parse(ClusterRecord record) {
+    /** The distrust that a key of {@link #REMOVALS_TABLE} stands for; empty if it names no peer. */
+    public static Optional<TrustRecord> ofRemoval(String key) {
+        return parseId(key.split(" ", 2)[0]).map(peer -> new TrustRecord(peer, false));
+    }
+
+    /**
+     * Reads all records of a cursor over {@link #TABLE}, and closes it. Keys that are no peer IDs are skipped. Use {@link #readInForce} to
+     * decide whom to trust.
+     */
+    public static Map<PeerId, Boolean> readAll(Cursor<ClusterRecord> table) {
+        Map<PeerId, Boolean> trust = new TreeMap<>();
+        table.forEach(record -> parseId(record.key())
+                .ifPresent(
+                        peer -> trust.put(peer, new String(record.value(), StandardCharsets.UTF_8).equals(TRUSTED))));
+        return trust;
+    }
+
+    private static Optional<PeerId> parseId(String text) {
         try {
-            String value = new String(record.value(), StandardCharsets.UTF_8);
-            return Optional.of(new TrustRecord(PeerId.parse(record.key()), value.equals(TRUSTED)));
+            return Optional.of(PeerId.parse(text));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    /** Writes this record; completes as {@link ClusterRecords#put}. */
+    /** Writes this record to {@link #TABLE}, which lifts no removal; completes as {@link ClusterRecords#put}. */
     public CompletionStage<Void> writeTo(ClusterRecords records) {
         return records.put(TABLE, peer.toString(), (trusted ? TRUSTED : "distrusted").getBytes(StandardCharsets.UTF_8));
     }

@@ -16,13 +16,16 @@ package org.pinion.toolkit.internal;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /** The records that say which peers a CRDT cluster trusts, and whether its secret admits more. Any thread; blocks as {@link TableRows} does. */
@@ -35,6 +38,9 @@ public final class TrustTables {
                             (key, text) -> new TrustRecord(PeerId.parse(key), text.equals("trusted"))))
             .skipUnreadable();
 
+    private static final Table<String> REMOVALS = Table.of(TrustRecord.REMOVALS_TABLE, RowCodec.TEXT)
+            .withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true));
+
     private static final Table<String> ADMISSION = Table.of(TrustRecord.ADMISSION_TABLE, RowCodec.TEXT);
 
     /** No key has this ID, so nobody can have listed it. */
@@ -42,11 +48,14 @@ public final class TrustTables {
             PeerId.ofBytes(Multihash.sha256(new byte[0]).bytes());
 
     private final TableRows<TrustRecord> peers;
+    private final TableRows<String> removals;
     private final TableRows<String> admission;
 
     /** Opens the tables until the parts are closed. */
     public TrustTables(Parts parts) {
+
         peers = PEERS.open(parts);
+        removals = REMOVALS.open(parts);
         admission = ADMISSION.open(parts);
     }
 
@@ -55,29 +64,52 @@ public final class TrustTables {
         return policy.isTrusted(STRANGER);
     }
 
-    /** Whether a peer's record trusts it; empty if it has none. */
+    /** Whether the records trust a peer; empty if they do not mention it. */
     public Optional<Boolean> of(PeerId peer) {
-        return peers.get(peer.toString()).map(TrustRecord::trusted);
+        return removalsOf(peer).take(1).isEmpty()
+                ? peers.get(peer.toString()).map(TrustRecord::trusted)
+                : Optional.of(false);
+    }
+
+    private Cursor<String> removalsOf(PeerId peer) {
+        return removals.keys(peer + " ");
     }
 
     /** Whether each peer that has a record is trusted. */
     public Map<PeerId, Boolean> peers() {
         Map<PeerId, Boolean> all = new TreeMap<>();
         peers.scan("").forEach(row -> all.put(row.peer(), row.trusted()));
+        removals.keys("")
+                .forEach(key -> TrustRecord.ofRemoval(key).ifPresent(removal -> all.put(removal.peer(), false)));
         return all;
     }
 
-    /** Grants or withdraws the trust in a peer. */
-    public void set(PeerId peer, boolean trusted) {
-        peers.put(peer.toString(), new TrustRecord(peer, trusted));
+    /** Trusts a peer, unless it was removed. */
+    public void trust(PeerId peer) {
+        peers.put(peer.toString(), new TrustRecord(peer, true));
     }
 
-    /** Trusts a peer. The admitting member gets a record first if it has none, as a founder has not. */
+    /** Withdraws the trust in a peer until {@link #liftRemovals}. */
+    public void distrust(PeerId peer) {
+        removals.put(peer + " " + UUID.randomUUID(), "");
+        // Peers of 0.1.0 read only this row.
+        peers.put(peer.toString(), new TrustRecord(peer, false));
+    }
+
+    /** Deletes the removals of a peer that have arrived here, and trusts it. Only for an operator's explicit command. */
+    public void liftRemovals(PeerId peer) {
+        removalsOf(peer).forEach(removals::delete);
+        if (!of(peer).orElse(false)) {
+            trust(peer);
+        }
+    }
+
+    /** As {@link #trust}. The admitting member gets a record first if it has none, as a founder has not. */
     public void admit(PeerId peer, PeerId member) {
         if (!peers.contains(member.toString())) {
-            set(member, true);
+            trust(member);
         }
-        set(peer, true);
+        trust(peer);
     }
 
     /** Whether the secret is known to peers that are no members. */
@@ -97,9 +129,10 @@ public final class TrustTables {
         return peers.unwritable();
     }
 
-    /** Calls a listener, which must not block, after each change of either table. */
+    /** Calls a listener, which must not block, after each change of these tables. */
     public void listen(Runnable changed) {
         peers.listen(key -> changed.run());
+        removals.listen(key -> changed.run());
         admission.listen(key -> changed.run());
     }
 }

@@ -13,7 +13,7 @@
  */
 /** Connects jobs with the bundle {@code cluster}. It is not a contract, and may change in any release. */
 @Export
-@Version("0.5.0")
+@Version("0.6.0")
 @NullMarked
 package org.pinion.toolkit.internal;
 

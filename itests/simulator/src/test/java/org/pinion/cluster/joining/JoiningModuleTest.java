@@ -64,7 +64,7 @@ class JoiningModuleTest {
         cluster = new SimulatedCluster(Mode.CRDT, 1);
         SimulatedPeer founder = start(cluster.addPeer(), true);
         SimulatedPeer removed = other(false);
-        tables(founder).set(removed.id, false);
+        tables(founder).distrust(removed.id);
         SimulatedPeer replacement = other(false);
         other(true).kill();
         cluster.settle();

@@ -24,9 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.Membership;
-import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.internal.TrustTables;
 
 /** The joins and removals of a {@link RandomRun}. Deaths and restarts are among its faults. */
 final class RandomMembership {
@@ -78,8 +77,7 @@ final class RandomMembership {
         }
         log.accept(leaving + " is readmitted");
         SimulatedCluster.await(others.get(0).get(Membership.class).addPeer(leaving.id));
-        SimulatedCluster.await(
-                new TrustRecord(leaving.id, true).writeTo(others.get(0).get(ClusterRecords.class)));
+        new TrustTables(others.get(0).process().parts).liftRemovals(leaving.id);
     }
 
     void checkHealed() {

@@ -150,7 +150,7 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     @Override
     List<RecordListener> recordListeners() {
         RecordListener trust = (table, key) -> {
-            if (table.equals(TrustRecord.TABLE)) {
+            if (TrustRecord.dependsOn(table)) {
                 trusted.loadInvited(store());
             }
         };

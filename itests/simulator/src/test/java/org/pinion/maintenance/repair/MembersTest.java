@@ -38,11 +38,11 @@ import org.pinion.spi.StatusFilter;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.consensus.TrustPolicy;
-import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.internal.TrustTables;
 
 /** Under CRDT a member is listed from its first ping until its removal. */
 class MembersTest extends RepairFixture {
@@ -160,7 +160,7 @@ class MembersTest extends RepairFixture {
         assertThat(cluster.peer(2).get(Placement.class).view().candidates()).doesNotContain(removed);
         assertThat(remove(2, "peer0").done()).as("a repeated removal").isTrue();
 
-        await(new TrustRecord(removed, true).writeTo(cluster.peer(1).get(ClusterRecords.class)));
+        new TrustTables(cluster.peer(1).process().parts).liftRemovals(removed);
         cluster.settle();
         assertThat(cluster.peer(2).get(Placement.class).view().refusal(removed, 0))
                 .isEmpty();

@@ -443,7 +443,7 @@ public final class CrdtConsensus
 
     @Override
     public void changed(String table, String key) {
-        Datastore store = table.equals(TrustRecord.TABLE) ? datastore.now() : null;
+        Datastore store = TrustRecord.dependsOn(table) ? datastore.now() : null;
         if (store != null) {
             trust.loadInvited(store);
             topic.trustChanged(peer::received);

@@ -108,7 +108,7 @@ final class RecordReplica {
         if (!changes.isEmpty()) {
             sender.answerWaiting();
             feed.changed(changes);
-            if (changes.stream().anyMatch(change -> change.table().equals(TrustRecord.TABLE))) {
+            if (changes.stream().anyMatch(change -> TrustRecord.dependsOn(change.table()))) {
                 maintainSoon();
             }
         }

@@ -48,7 +48,7 @@ public final class TrustedPeers implements TrustPolicy {
     /** Reads the trust in invited peers from the cluster records. Blocks on the datastore. */
     public synchronized void loadInvited(Datastore store) {
         try {
-            invited = TrustRecord.readAll(RecordRows.records(store, TrustRecord.TABLE, ""));
+            invited = TrustRecord.readInForce(table -> RecordRows.records(store, table, ""));
         } catch (CorruptDataException e) {
             // A damaged record must not keep the pin set from opening.
             LOG.error(
