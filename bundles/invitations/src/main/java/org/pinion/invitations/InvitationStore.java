@@ -26,79 +26,134 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.config.Secrets;
 import org.pinion.spi.datastore.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The unexpired invitations of this peer, in a file that only its owner can read. A change is visible only once it is durable.
- * Each line is {@code ID KEY EXPIRES USED_BY}, with a dash for nobody. Thread-safe; changes block on the disk.
+ * Each line is {@code ID KEY EXPIRES USED_BY STATE SECRETS}, with a dash for nobody and for no secret. Lines of 0.1.0 end after
+ * {@code USED_BY}. Thread-safe; changes block on the disk.
  */
 final class InvitationStore {
     static final int MAX_OPEN = 100;
 
-    /** Used invitations are kept so that their peers can retry; beyond this number the oldest is dropped. */
+    /** Used and void invitations are kept for a retry or for the reason of a refusal; beyond this number the oldest is dropped. */
     private static final int MAX_USED = 100;
 
     private static final int ID_BYTES = 4;
+    private static final String NONE = "-";
+    private static final String JOINED = "joined";
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.invitations");
 
     private final Path file;
     private final InstantSource clock;
-    private volatile List<Entry> entries;
+    private final Secrets secrets;
+    private volatile List<Entry> entries = List.of();
 
     /**
      * One invitation.
      *
      * @param id its public name, which is independent of the key
-     * @param usedBy the only peer that it still admits; null while it is open
+     * @param usedBy the only peer that it may still admit; null while it is open
+     * @param joined whether that peer has run as a member, and so needs no retry
+     * @param secrets the digests of the cluster secrets that existed at its creation
      */
     record Entry(
             String id,
             NetworkSecret key,
             Instant expires,
-            @Nullable PeerId usedBy) {
+            @Nullable PeerId usedBy,
+            boolean joined,
+            Set<String> secrets) {
         private String line() {
-            return id + " " + HexFormat.of().formatHex(key.bytes()) + " " + expires + " "
-                    + (usedBy == null ? "-" : usedBy) + "\n";
+            return String.join(
+                            " ",
+                            id,
+                            HexFormat.of().formatHex(key.bytes()),
+                            expires.toString(),
+                            usedBy == null ? NONE : usedBy.toString(),
+                            joined ? JOINED : NONE,
+                            secrets.isEmpty() ? NONE : String.join(",", secrets))
+                    + "\n";
         }
 
-        private static Entry parse(String line) {
+        /** Nothing is known of the peer that used an invitation of 0.1.0, so it gets no retry. */
+        private static Entry parse(String line, Set<String> current) {
             String[] fields = line.split(" ", -1);
-            if (fields.length != 4) {
+            if (fields.length != 4 && fields.length != 6) {
                 throw new IllegalArgumentException("wrong number of fields");
             }
-            PeerId usedBy = fields[3].equals("-") ? null : PeerId.parse(fields[3]);
-            return new Entry(fields[0], NetworkSecret.ofHex(fields[1]), Instant.parse(fields[2]), usedBy);
+            PeerId usedBy = fields[3].equals(NONE) ? null : PeerId.parse(fields[3]);
+            boolean old = fields.length == 4;
+            Set<String> secrets = old ? current : fields[5].equals(NONE) ? Set.of() : Set.of(fields[5].split(",", -1));
+            return new Entry(
+                    fields[0],
+                    NetworkSecret.ofHex(fields[1]),
+                    Instant.parse(fields[2]),
+                    usedBy,
+                    old ? usedBy != null : !fields[4].equals(NONE),
+                    secrets);
         }
     }
 
     /** Reads the file. If it is damaged, its invitations are void, because one of them may have been used. */
-    InvitationStore(Path file, InstantSource clock) {
+    InvitationStore(Path file, InstantSource clock, Secrets secrets) {
         this.file = file;
         this.clock = clock;
-        entries = read(file);
-    }
-
-    private static List<Entry> read(Path file) {
+        this.secrets = secrets;
         try {
-            return Files.exists(file)
-                    ? Files.readAllLines(file).stream().map(Entry::parse).toList()
-                    : List.of();
-        } catch (IOException | IllegalArgumentException | DateTimeException e) {
-            LOG.warn("{} is unreadable or damaged, so the invitations in it are void; create new ones", file);
-            return List.of();
+            List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+            List<Entry> read = lines.stream()
+                    .map(line -> Entry.parse(line, secretDigests()))
+                    .toList();
+            if (lines.stream().anyMatch(line -> line.split(" ", -1).length == 4)) {
+                // They are bound to the secrets of this start, also after a rotation and a restart.
+                save(read);
+            }
+            entries = read;
+        } catch (IOException | IllegalArgumentException | DateTimeException | ClusterException e) {
+            LOG.warn(
+                    "{} is damaged, or cannot be read or written, so the invitations in it are void; create new ones",
+                    file);
         }
     }
 
-    /** The open and the used invitations, oldest first. */
+    private Set<String> secretDigests() {
+        return Stream.concat(secrets.clusterSecret().stream(), secrets.otherClusterSecrets().stream())
+                .map(secret -> HexFormat.of().formatHex(Multihash.sha256(secret).digest()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whether the cluster has got a secret since an invitation was created, which that must not give away. */
+    boolean predatesRotation(Entry entry) {
+        return !entry.secrets().containsAll(secretDigests());
+    }
+
+    /** The invitations that would admit any peer now, oldest first. */
+    List<Entry> open() {
+        return unexpired().stream().filter(this::isOpen).toList();
+    }
+
+    private boolean isOpen(Entry entry) {
+        return entry.usedBy() == null && !predatesRotation(entry);
+    }
+
+    /** The open, the used and the void invitations, oldest first. */
     List<Entry> unexpired() {
         Instant now = clock.instant();
         return entries.stream().filter(entry -> now.isBefore(entry.expires())).toList();
@@ -110,7 +165,7 @@ final class InvitationStore {
 
     synchronized Entry create(Duration lifetime) {
         List<Entry> next = new ArrayList<>(unexpired());
-        List<Entry> used = next.stream().filter(entry -> entry.usedBy() != null).toList();
+        List<Entry> used = next.stream().filter(entry -> !isOpen(entry)).toList();
         if (next.size() - used.size() >= MAX_OPEN) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
@@ -123,7 +178,8 @@ final class InvitationStore {
             id = HexFormat.of().formatHex(random(ID_BYTES));
         } while (find(id).isPresent());
         Instant expires = clock.instant().plus(lifetime).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
-        Entry entry = new Entry(id, NetworkSecret.of(random(NetworkSecret.BYTES)), expires, null);
+        Entry entry =
+                new Entry(id, NetworkSecret.of(random(NetworkSecret.BYTES)), expires, null, false, secretDigests());
         next.add(entry);
         save(next);
         return entry;
@@ -138,13 +194,31 @@ final class InvitationStore {
     /** Binds an invitation to a peer if it is open, and returns it as it was before; empty if it is expired or revoked. */
     synchronized Optional<Entry> use(String id, PeerId peer) {
         Optional<Entry> before = find(id);
-        before.filter(entry -> entry.usedBy() == null).ifPresent(open -> {
-            Entry used = new Entry(id, open.key(), open.expires(), peer);
-            save(unexpired().stream()
-                    .map(entry -> entry.equals(open) ? used : entry)
-                    .toList());
-        });
+        before.filter(this::isOpen)
+                .ifPresent(
+                        open -> replace(open, new Entry(id, open.key(), open.expires(), peer, false, open.secrets())));
         return before;
+    }
+
+    /** Ends the retries of the invitations whose peers have run as members. */
+    synchronized void markJoined(Predicate<PeerId> hasJoined) {
+        for (Entry entry : unexpired()) {
+            PeerId peer = entry.usedBy();
+            if (peer != null && !entry.joined() && hasJoined.test(peer)) {
+                replace(entry, new Entry(entry.id(), entry.key(), entry.expires(), peer, true, entry.secrets()));
+            }
+        }
+    }
+
+    /** Whether a peer has used an invitation, and could use it again. Never blocks. */
+    boolean awaits(PeerId peer) {
+        return entries.stream().anyMatch(entry -> Objects.equals(entry.usedBy(), peer) && !entry.joined());
+    }
+
+    private void replace(Entry old, Entry changed) {
+        save(unexpired().stream()
+                .map(entry -> entry.equals(old) ? changed : entry)
+                .toList());
     }
 
     /** Removes an invitation and returns it; empty if there is none. */

@@ -35,6 +35,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -67,12 +68,13 @@ public final class Invitations implements EndpointProvider {
     public Invitations(
             BundleContext context,
             @Reference PeerFolder folder,
+            @Reference Secrets secrets,
             @Reference EventLog events,
             @Reference Executors executors) {
         this.events = events;
         parts = new Parts(context);
         host = parts.of(Host.class, "(pinion.host=cluster)");
-        store = new InvitationStore(folder.own().resolve("invitations"), executors.clock());
+        store = new InvitationStore(folder.own().resolve("invitations"), executors.clock(), secrets);
         admission = new Admission(parts, host);
         server = new JoinServer(store, admission, host, events::publish, parts, executors);
     }
@@ -200,8 +202,7 @@ public final class Invitations implements EndpointProvider {
     }
 
     List<OpenInvitation> list() {
-        return store.unexpired().stream()
-                .filter(entry -> entry.usedBy() == null)
+        return store.open().stream()
                 .map(entry -> new OpenInvitation(entry.id(), entry.expires()))
                 .toList();
     }

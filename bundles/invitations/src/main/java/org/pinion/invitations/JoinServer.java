@@ -19,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.invitations.InvitationStore.Entry;
@@ -26,7 +28,9 @@ import org.pinion.invitations.JoinResponse.Status;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.GuestAccess;
 import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.MessageWriter;
+import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.ClusterException;
@@ -42,7 +46,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes the cluster's host accept the keys of the unexpired invitations, and serves the join protocol under them. Thread-safe. */
-final class JoinServer implements AutoCloseable {
+final class JoinServer implements HostListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.invitations");
     private static final int MAX_TASKS = 64;
 
@@ -57,7 +61,12 @@ final class JoinServer implements AutoCloseable {
     private final Job job;
     private final Workers workers;
     private final Map<String, Registration> keys = new HashMap<>();
+
+    /** The invited peers that have connected with the cluster secret, until that is stored. */
+    private final Set<PeerId> connected = ConcurrentHashMap.newKeySet();
+
     private @Nullable Host registeredAt;
+    private Registration hostEvents = () -> {};
     private boolean closed;
 
     JoinServer(
@@ -74,7 +83,12 @@ final class JoinServer implements AutoCloseable {
         clock = executors.clock();
         workers = executors.workers("invitations.join", 1, MAX_TASKS);
         job = Job.define("invitations.expiry", JobScope.EVERY_PEER, parts, executors)
-                .build(run -> registerKeys());
+                .build(run -> {
+                    Next next = registerKeys();
+                    store.markJoined(connected::contains);
+                    connected.removeIf(peer -> !store.awaits(peer));
+                    return next;
+                });
         host.listen(job::retryNow);
         updateKeys();
     }
@@ -90,6 +104,10 @@ final class JoinServer implements AutoCloseable {
         List<Entry> entries = current == null ? List.of() : store.unexpired();
         boolean sameHost = Objects.equals(current, registeredAt);
         registeredAt = current;
+        if (!sameHost) {
+            hostEvents.close();
+            hostEvents = current == null ? () -> {} : current.listen(this);
+        }
         for (String id : List.copyOf(keys.keySet())) {
             if (!sameHost || entries.stream().noneMatch(entry -> entry.id().equals(id))) {
                 Objects.requireNonNull(keys.remove(id)).close();
@@ -108,6 +126,15 @@ final class JoinServer implements AutoCloseable {
         return next;
     }
 
+    /** Guests are never identified. */
+    @Override
+    public void peerIdentified(PeerInfo info) {
+        if (store.awaits(info.id())) {
+            connected.add(info.id());
+            job.wake();
+        }
+    }
+
     private void serve(String id, Stream stream) {
         workers.call("too many peers are joining", () -> respond(id, stream))
                 .exceptionally(failure -> {
@@ -121,6 +148,12 @@ final class JoinServer implements AutoCloseable {
 
     private JoinResponse respond(String id, Stream stream) {
         PeerId peer = stream.remotePeer();
+        if (!admission.invitedPeers().getOrDefault(peer, true)) {
+            return new JoinResponse(
+                    Status.REFUSED,
+                    "the cluster has withdrawn its trust in this peer, and only \"ipfs-cluster-ctl peers trust " + peer
+                            + "\" at a member gives it back");
+        }
         Entry before = store.use(id, peer).orElse(null);
         if (before == null) {
             return new JoinResponse(Status.REFUSED, "the invitation has expired or was revoked");
@@ -135,8 +168,14 @@ final class JoinServer implements AutoCloseable {
                     usedBy);
             return new JoinResponse(Status.REFUSED, "the invitation was already used by the peer " + usedBy);
         }
-        if (usedBy != null && !admission.invitedPeers().getOrDefault(peer, true)) {
-            return new JoinResponse(Status.REFUSED, "the cluster has withdrawn its trust in this peer");
+        if (store.predatesRotation(before)) {
+            return new JoinResponse(
+                    Status.REFUSED,
+                    "the invitation is void, because the cluster secret was rotated after its creation");
+        }
+        if (before.joined() || connected.contains(peer)) {
+            return new JoinResponse(
+                    Status.REFUSED, "the invitation was already used by this peer, which has joined since");
         }
         String template = admission.admit(peer);
         String message = "invitation " + id + " admitted " + peer + " at "

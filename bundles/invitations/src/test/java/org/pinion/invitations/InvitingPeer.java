@@ -17,16 +17,20 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.pinion.config.PeerFiles;
+import org.pinion.config.identity.PeerSecrets;
 import org.pinion.config.init.MemberTemplate;
 import org.pinion.config.load.ClusterSettingsReader;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TestServices;
@@ -35,6 +39,7 @@ import org.pinion.libp2p.api.HostSettings;
 import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.host.NettyHostFactory;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.MemberTemplates;
 import org.pinion.spi.consensus.Consensus;
@@ -49,6 +54,7 @@ final class InvitingPeer implements AutoCloseable {
     final MemoryClusterRecords records = new MemoryClusterRecords();
     final Path folder;
     final ConfigRevision config;
+    final PeerSecrets secrets;
     private final TestServices services = new TestServices();
     Host host;
     Invitations invitations;
@@ -58,6 +64,8 @@ final class InvitingPeer implements AutoCloseable {
         new PeerFiles().init(folder, new InitOptions(consensus, "pebble", ipfs, "", false, List.of(), false, settings));
         Files.createDirectories(folder.resolve("pinion"));
         config = load(folder);
+        secrets = new PeerSecrets(
+                Objects.requireNonNull(config.loaded().identity()), new ClusterSecrets(secret(), "", ""));
         Class<?>[] types = consensus.equals("crdt")
                 ? new Class<?>[] {Consensus.class, NamedCluster.class}
                 : new Class<?>[] {Consensus.class};
@@ -112,11 +120,30 @@ final class InvitingPeer implements AutoCloseable {
 
     private Invitations activate() {
         EventLog events = answering(EventLog.class, "", EventLog.class);
-        return new Invitations(services.context(), new TestFolder(folder), events, Executors.onClassPath());
+        return new Invitations(services.context(), new TestFolder(folder), secrets, events, Executors.onClassPath());
     }
 
     String invite() {
         return invitations.create("1h").invitation();
+    }
+
+    /** Connects as a member with the identity in a folder does, and returns when this peer has stored that. */
+    void connectFrom(Path member) throws IOException {
+        PrivateKey key =
+                Objects.requireNonNull(load(member).loaded().identity()).key();
+        try (Host other = new NettyHostFactory()
+                .open(HostSettings.of(key)
+                        .withSecret(NetworkSecret.ofHex(secret()))
+                        .withListen(List.of()))) {
+            other.connect(host.id(), host.listenAddresses())
+                    .toCompletableFuture()
+                    .join();
+            Await.until(
+                    "the join is stored",
+                    Duration.ofSeconds(30),
+                    () -> Files.readString(folder.resolve("pinion/invitations")).contains("joined") ? "" : "not yet",
+                    () -> "");
+        }
     }
 
     /** Replaces the host, as a change of the cluster section does. */

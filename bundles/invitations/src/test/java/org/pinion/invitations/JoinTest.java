@@ -50,6 +50,7 @@ import org.pinion.json.model.invitations.NewInvitation;
 import org.pinion.libp2p.host.NettyHostFactory;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.ApiAuthentication;
+import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.ConfigFiles;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.InvitationRedeemer;
@@ -226,6 +227,72 @@ class JoinTest {
         inviter.invitations.trust(first.toString());
         assertThat(TrustRecord.readAll(inviter.records.scan(TrustRecord.TABLE, "")))
                 .containsEntry(first, true);
+    }
+
+    @Test
+    void aRotationVoidsOpenAndUsedInvitationsButNotThoseThatItPrecedes() throws IOException {
+        InvitingPeer inviter = inviter("raft", "embedded", Map.of());
+        String used = inviter.invite();
+        String open = inviter.invite();
+        join("removed", used);
+        String next = "ab".repeat(32);
+
+        inviter.secrets.rotate(new ClusterSecrets(inviter.secret(), next, ""));
+        String later = inviter.invite();
+        inviter.secrets.rotate(new ClusterSecrets(next, "", ""));
+        inviter.restart();
+
+        assertThatThrownBy(() -> join("removed", used, options("", true, Map.of())))
+                .hasMessageContaining("secret was rotated");
+        assertRefused(open, "secret was rotated");
+        assertThat(inviter.invitations.list()).hasSize(1);
+        join("new", later);
+    }
+
+    @Test
+    void aPeerThatHasRunAsAMemberCannotUseItsInvitationAgain() throws IOException {
+        InvitingPeer inviter = inviter("raft", "embedded", Map.of());
+        String invitation = inviter.invite();
+        join("member", invitation);
+
+        inviter.connectFrom(root.resolve("member"));
+        inviter.restart();
+
+        assertThatThrownBy(() -> join("member", invitation, options("", true, Map.of())))
+                .hasMessageContaining("has joined since");
+    }
+
+    @Test
+    void anOpenInvitationDoesNotLiftARemovalAndStaysOpen() throws IOException {
+        InvitingPeer inviter = inviter();
+        String spare = inviter.invite();
+        PeerId removed = join("removed", inviter.invite());
+        inviter.invitations.distrust(removed.toString());
+
+        assertThatThrownBy(() -> join("removed", spare, options("", true, Map.of())))
+                .hasMessageContaining("peers trust " + removed);
+
+        inviter.invitations.trust(removed.toString());
+        assertThat(TrustRecord.readInForce(table -> inviter.records.scan(table, "")))
+                .containsEntry(removed, true);
+        assertThat(join("removed", spare, options("", true, Map.of())).peer()).isEqualTo(removed);
+    }
+
+    @Test
+    void invitationsOfTheLastReleaseStayOpenUntilARotation() throws IOException {
+        InvitingPeer inviter = inviter();
+        List<String> invitations = List.of(inviter.invite(), inviter.invite(), inviter.invite());
+        join("earlier", invitations.get(0));
+        Path file = inviter.folder.resolve("pinion/invitations");
+        Files.writeString(file, Files.readString(file).replaceAll("(?m) \\S+ \\S+$", ""));
+        inviter.restart();
+
+        assertThatThrownBy(() -> join("earlier", invitations.get(0), options("", true, Map.of())))
+                .hasMessageContaining("already used");
+        join("new", invitations.get(1));
+        inviter.secrets.rotate(new ClusterSecrets("ab".repeat(32), "", ""));
+        inviter.restart();
+        assertRefused(invitations.get(2), "secret was rotated");
     }
 
     @Test
