@@ -47,6 +47,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.internal.SecretRecovery;
 
 /** Lets administrators read, export and import the cluster records of any consensus. */
@@ -61,12 +62,14 @@ public final class RecordEndpoints implements EndpointProvider {
 
     private final Parts parts;
     private final Part<ClusterRecords> records;
+    private final List<RestoreRule> rules;
 
     /** Looks the records up for each request. */
     @Activate
     public RecordEndpoints(BundleContext context) {
         parts = new Parts(context);
         records = parts.of(ClusterRecords.class);
+        rules = parts.all(RestoreRule.class, () -> {});
     }
 
     @Override
@@ -196,7 +199,11 @@ public final class RecordEndpoints implements EndpointProvider {
         }
         String secrets = call.text(RecoverySecrets.HEADER);
         return RecordImport.run(
-                records(), call.exchange().body(), saved -> recover(saved, secrets), call.flag("dry-run"));
+                records(),
+                call.exchange().body(),
+                saved -> recover(saved, secrets),
+                List.copyOf(rules),
+                call.flag("dry-run"));
     }
 
     /** A peer without the keyring imports records too, but it cannot use a recovery secret. */

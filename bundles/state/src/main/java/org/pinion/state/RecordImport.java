@@ -21,11 +21,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pinion.common.Waits;
 import org.pinion.json.model.records.ImportedRecords;
 import org.pinion.spi.access.ApiAuthentication;
@@ -33,6 +37,7 @@ import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.internal.SecretRecovery;
 import org.pinion.toolkit.table.TablePolicies;
 import org.pinion.toolkit.table.TableRestore;
@@ -52,6 +57,7 @@ final class RecordImport {
             ClusterRecords records,
             InputStream text,
             Function<Cursor<ClusterRecord>, SecretRecovery.Plan> recovery,
+            List<RestoreRule> rules,
             boolean dryRun)
             throws IOException {
         Path spool = Files.createTempFile("pinion-records", null);
@@ -63,17 +69,33 @@ final class RecordImport {
             try (InputStream in = Files.newInputStream(spool)) {
                 plan = recovery.apply(new JsonRecordText().read(in));
             }
-            return restore(records, spool, plan, dryRun).withWarning(plan.warning());
+            ImportedRecords result = restore(records, spool, plan, rules, dryRun);
+            return result.withWarning(Stream.concat(Stream.of(plan.warning()), missingRules(result, rules))
+                    .filter(warning -> !warning.isEmpty())
+                    .collect(Collectors.joining("; ")));
         } finally {
             Files.deleteIfExists(spool);
         }
     }
 
-    private static ImportedRecords restore(ClusterRecords records, Path file, SecretRecovery.Plan plan, boolean dryRun)
+    private static Stream<String> missingRules(ImportedRecords result, List<RestoreRule> rules) {
+        return Stream.ofNullable(result.tables())
+                .flatMap(List::stream)
+                .map(ImportedRecords.ImportedTable::table)
+                .filter(table -> RestoreRule.TABLES.contains(table)
+                        && rules.stream().noneMatch(rule -> rule.table().equals(table)))
+                .map(
+                        table -> "what was removed from \"" + table
+                                + "\" after the backup stays removed, because this peer does not run the bundle of that table; run the import again at a peer that does");
+    }
+
+    private static ImportedRecords restore(
+            ClusterRecords records, Path file, SecretRecovery.Plan plan, List<RestoreRule> rules, boolean dryRun)
             throws IOException {
         TablePolicies policies = new TablePolicies(table -> records.get(TablePolicies.TABLE, table));
         // This pass also finds an invalid line before anything is written.
         read(file, line -> policies.learn(line.table(), line.key(), line.value()));
+        Map<List<String>, ClusterRecord> overrides = overrides(file, rules);
         if (!dryRun) {
             plan.store().run();
         }
@@ -82,6 +104,7 @@ final class RecordImport {
         for (boolean closing : List.of(false, true)) {
             read(file, line -> {
                 if (CLOSING_TABLES.contains(line.table()) == closing
+                        && !overrides.containsKey(List.of(line.table(), line.key()))
                         && restore.admit(
                                 line, records.get(line.table(), line.key()).orElse(null))
                         && !dryRun) {
@@ -93,8 +116,29 @@ final class RecordImport {
             });
             inFlight.forEach(RecordImport::await);
             inFlight.clear();
+            for (ClusterRecord row : closing ? List.<ClusterRecord>of() : overrides.values()) {
+                if (restore.admitOverride(
+                                row, records.get(row.table(), row.key()).orElse(null))
+                        && !dryRun) {
+                    await(records.put(row.table(), row.key(), row.value()));
+                }
+            }
         }
         return restore.result();
+    }
+
+    /** The rows by table and key. */
+    private static Map<List<String>, ClusterRecord> overrides(Path file, List<RestoreRule> rules) throws IOException {
+        Map<List<String>, ClusterRecord> rows = new LinkedHashMap<>();
+        for (RestoreRule rule : rules) {
+            try (InputStream in = Files.newInputStream(file)) {
+                rule.overrides(new JsonRecordText()
+                                .read(in)
+                                .filter(line -> line.table().equals(rule.table())))
+                        .forEach(row -> rows.put(List.of(row.table(), row.key()), row));
+            }
+        }
+        return rows;
     }
 
     private static void read(Path file, Consumer<ClusterRecord> reader) throws IOException {

@@ -43,6 +43,7 @@ class RecordImportTest {
                 records,
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
                 saved -> new SecretRecovery.Plan("", () -> {}),
+                List.of(),
                 dryRun);
     }
 
@@ -137,12 +138,12 @@ class RecordImportTest {
     }
 
     @Test
-    void aSavedHeadUndoesTheEndOfANameButNeverEndsOne() throws IOException {
-        run(head("/ipns/a", 5, false) + head("/ipns/b", 5, true) + head("c", 5, false) + head("d", 5, false), false);
-        run(head("/ipns/a", 2, true) + head("/ipns/b", 2, false) + head("c", 9, false) + head("d", 2, false), false);
-        assertThat(stored("names"))
-                .containsExactly(
-                        head("/ipns/a", 5, false), head("/ipns/b", 2, false), head("c", 5, false), head("d", 2, false));
+    void withoutTheBundleOfTheNamesNoHeadIsReplacedAndTheResultSaysSo() throws IOException {
+        run(head("c", 5, false), false);
+        ImportedRecords result = run(head("c", 2, false), false);
+
+        assertThat(stored("names")).containsExactly(head("c", 5, false));
+        assertThat(result.warning()).contains("\"names\"", "stays removed", "run the import again");
     }
 
     @Test

@@ -14,15 +14,12 @@
 package org.pinion.toolkit.table;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.RecoverySecrets;
-import org.pinion.ipld.dag.DagCbor;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.Users;
 import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.consensus.TrustRecord;
-import org.pinion.spi.records.ClusterRecord;
 
 /** The policies of Pinion's own tables. They are listed here because restores and the consensus work without those bundles. Pure. */
 final class ShippedTables {
@@ -62,26 +59,5 @@ final class ShippedTables {
             return new TablePolicy(TablePolicy.Restore.ADD_MISSING, true);
         }
         return key.endsWith(" status -") ? PASSING : TablePolicy.DEFAULT;
-    }
-
-    /** Whether a saved row is the head of a name from before its current unfollow or removal, and so only brings versions back. */
-    static boolean revivesName(ClusterRecord saved, byte[] current) {
-        if (!saved.table().equals(NAMES) || !saved.key().endsWith(NAME_HEAD)) {
-            return false;
-        }
-        Map<?, ?> then = fields(saved.value());
-        Map<?, ?> now = fields(current);
-        if (saved.key().startsWith("/")) {
-            return Boolean.FALSE.equals(then.get("stopped")) && Boolean.TRUE.equals(now.get("stopped"));
-        }
-        return then.get("since") instanceof Long earlier && now.get("since") instanceof Long later && earlier < later;
-    }
-
-    private static Map<?, ?> fields(byte[] head) {
-        try {
-            return DagCbor.decode(head) instanceof Map<?, ?> row ? row : Map.of();
-        } catch (IllegalArgumentException unreadable) {
-            return Map.of();
-        }
     }
 }

@@ -42,12 +42,21 @@ public final class TableRestore {
 
     /** Counts a saved row, and returns whether to write it. {@code current} is the value that its key has, or null. */
     public boolean admit(ClusterRecord saved, byte @Nullable [] current) {
+        return admit(saved, current, false);
+    }
+
+    /** As {@link #admit(ClusterRecord, byte[])}, for a row that the table's bundle wants written whatever the policy says. */
+    public boolean admitOverride(ClusterRecord row, byte @Nullable [] current) {
+        return admit(row, current, true);
+    }
+
+    private boolean admit(ClusterRecord saved, byte @Nullable [] current, boolean overrides) {
         Tally tally = tallies.computeIfAbsent(saved.table(), table -> new Tally());
         if (Arrays.equals(saved.value(), current)) {
             tally.unchanged++;
             return false;
         }
-        if (!isRestored(saved, current)) {
+        if (!overrides && !isRestored(saved, current)) {
             tally.leftOut++;
             return false;
         }
@@ -63,7 +72,7 @@ public final class TableRestore {
         return switch (policies.of(saved.table(), saved.key(), saved.value()).restore()) {
             case REPLACE -> true;
             case SKIP -> false;
-            case ADD_MISSING -> current == null || ShippedTables.revivesName(saved, current);
+            case ADD_MISSING -> current == null;
             case WITHDRAWAL ->
                 current == null
                         || policies.of(saved.table(), saved.key(), current).restore() != TablePolicy.Restore.WITHDRAWAL;

@@ -41,6 +41,7 @@ import org.pinion.names.publisher.publishing.RecordRenewal;
 import org.pinion.names.publisher.publishing.ReservedBytes;
 import org.pinion.names.publisher.settings.NameSettings;
 import org.pinion.names.publisher.store.NameLookup;
+import org.pinion.names.publisher.store.NameRestore;
 import org.pinion.names.publisher.store.NameStore;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.names.publisher.store.VersionIndex;
@@ -62,6 +63,7 @@ import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.start.PendingStart;
+import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.query.Queries;
 import org.slf4j.Logger;
@@ -138,6 +140,7 @@ public final class NamesComponent {
         parts.provide(
                 ProblemSource.class,
                 () -> jobs.ifBuilt().map(NameJobs::problems).orElse(List.of()));
+        parts.provide(RestoreRule.class, new NameRestore(store));
         signer.answer();
         peers.answer(() -> jobs.ifBuilt().map(NameJobs::isWorking).orElseGet(follower::isEligible));
         parts.provide(EndpointProvider.class, new Dormant<>(() -> endpoints(self, publisher))::get);

@@ -23,6 +23,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TableRows;
@@ -38,7 +39,7 @@ public final class NameStore {
     public static final int MAX_ROWS = 500_000;
 
     /** An unreadable row is like one that has not arrived: no pin is released without a row that says so. */
-    private static final Table<NameRow> TABLE = Table.of(
+    static final Table<NameRow> TABLE = Table.of(
                     "names", RowCodec.<NameRow>of(row -> DagCbor.encode(row.row()), NameStore::decode))
             .skipUnreadable();
 
@@ -76,7 +77,7 @@ public final class NameStore {
         return rows.unwritable().isEmpty();
     }
 
-    private static String nameOf(String recordKey) {
+    static String nameOf(String recordKey) {
         return recordKey.split(" ", 2)[0];
     }
 
@@ -108,7 +109,7 @@ public final class NameStore {
         view.refresh();
     }
 
-    private static NameRow decode(String key, byte[] value) {
+    static NameRow decode(String key, byte[] value) {
         String[] parts = key.split(" ", -1);
         if (parts.length != 3 || !(DagCbor.decode(value) instanceof Map<?, ?> row)) {
             throw new IllegalArgumentException("it has an unknown form");
@@ -164,6 +165,15 @@ public final class NameStore {
         put(name, HEAD, SINGLE, head);
     }
 
+    /** A head as {@link #put(String, NameHead)} stores it. */
+    static ClusterRecord record(String name, NameHead head) {
+        return new ClusterRecord(TABLE.name(), key(name, HEAD, SINGLE), DagCbor.encode(head.row()));
+    }
+
+    private static String key(String name, String kind, String id) {
+        return name + " " + kind + " " + id;
+    }
+
     /** Records why a follow is not up to date; the empty text says that it is. */
     public void putFailure(String name, String failure) {
         if (failure.isEmpty()) {
@@ -196,10 +206,10 @@ public final class NameStore {
                     "the cluster has " + MAX_NAMES
                             + " names and follows, which is the limit; removed ones count for a week");
         }
-        rows.put(name + " " + kind + " " + id, row);
+        rows.put(key(name, kind, id), row);
     }
 
     private void delete(String name, String kind, String id) {
-        rows.delete(name + " " + kind + " " + id);
+        rows.delete(key(name, kind, id));
     }
 }
