@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -35,6 +36,9 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
  * and <em>may</em> have it from the start of a claim until an end that was acknowledged with no concurrent command.
  */
 final class OwnerModel {
+    /** The copies of a pin that is allocated to every peer. */
+    static final int EVERYWHERE = Integer.MAX_VALUE;
+
     private final SimulatedCluster cluster;
     private final Map<Cid, Subject> subjects = new TreeMap<>();
     private final Map<String, Long> quotas = new TreeMap<>();
@@ -56,13 +60,24 @@ final class OwnerModel {
 
         final Set<String> must = new TreeSet<>();
 
-        /** The owners for which the cluster has had a copy, since when nobody else provides the content. */
-        final Set<String> stored = new TreeSet<>();
+        /**
+         * The owners for which the cluster has had a copy, since when nobody else provides the content. Each has the number of copies of the
+         * terms that all members know.
+         */
+        final Map<String, Integer> stored = new TreeMap<>();
+
+        /** Whether no claim has begun since all members were without the pin, and without a possible owner. */
+        boolean unpinned;
+
+        /** Whether a name may have the content as a version. */
+        boolean named;
     }
 
     /** A command, from its start until all peers know its effect. */
     static final class Command {
         private final List<Cid> cids;
+        private SimulatedPeer peer;
+        private String claimant = "";
         private Predicate<String> ends = owner -> false;
         private Runnable onSuccess = () -> {};
         private Runnable ifAlone = () -> {};
@@ -70,15 +85,21 @@ final class OwnerModel {
         private boolean alone = true;
         private boolean succeeded;
         private boolean over;
+        private boolean doubtful;
 
         private Command(List<Cid> cids) {
             this.cids = cids;
         }
 
+        /** Notes the peer that executes it. */
+        void runsAt(SimulatedPeer executing) {
+            peer = executing;
+        }
+
         void finish(boolean success) {
             over = true;
-            succeeded = success;
-            if (success) {
+            succeeded = success && !doubtful;
+            if (succeeded) {
                 onSuccess.run();
             }
         }
@@ -91,7 +112,7 @@ final class OwnerModel {
     OwnerModel(SimulatedCluster cluster, List<Cid> cids) {
         this.cluster = cluster;
         cids.forEach(cid -> subjects.put(cid, new Subject()));
-        cluster.content.onDeletion = this::checkCopies;
+        cluster.content.onDeletion = this::checkDeletion;
     }
 
     /** Gives an owner a quota in bytes. Its claims bind the cluster for as long as all that it may have fits. */
@@ -141,7 +162,9 @@ final class OwnerModel {
 
     Command claim(String owner, List<Cid> cids, Promise promise, Force force) {
         Command command = begin(cids);
+        command.claimant = owner;
         for (Cid cid : cids) {
+            subjects.get(cid).unpinned = false;
             subjects.get(cid).may.merge(owner, promise, Promise::weakest);
             cluster.content.withdrawn.remove(cid);
         }
@@ -171,6 +194,9 @@ final class OwnerModel {
     Command replace(String owner, Cid cid, Promise promise, Predicate<String> possibly) {
         boolean contested = unsettled.stream().anyMatch(other -> other.ends.test(owner));
         Command command = end(List.copyOf(subjects.keySet()), possibly, none -> false);
+        command.claimant = owner;
+        subjects.get(cid).named = true;
+        subjects.get(cid).unpinned = false;
         cluster.content.withdrawn.remove(cid);
         command.onSuccess = () -> {
             if (!contested && command.rivals.stream().noneMatch(rival -> rival.ends.test(owner))) {
@@ -183,7 +209,7 @@ final class OwnerModel {
 
     void release(Cid cid, Predicate<String> owners) {
         subjects.get(cid).must.removeIf(owners);
-        subjects.get(cid).stored.removeIf(owners);
+        subjects.get(cid).stored.keySet().removeIf(owners);
     }
 
     /** A restore can bring back any owner with any terms that it once had. */
@@ -191,10 +217,48 @@ final class OwnerModel {
         owners.forEach(owner -> subjects.get(cid).may.merge(owner, promise, Promise::weakest));
     }
 
-    /** Checks safety. It runs after every step, and at every deletion of a copy. */
+    /** Under CRDT, the commands of a peer that not all members know of are lost with its disk or its membership. */
+    void doubt(SimulatedPeer peer) {
+        for (Command command : unsettled) {
+            if (command.peer == peer && cluster.mode == SimulatedCluster.Mode.CRDT) {
+                command.doubtful = true;
+                command.succeeded = false;
+                command.cids.forEach(cid -> release(cid, command.claimant::equals));
+            }
+        }
+    }
+
+    /**
+     * A peer has lost its disk, or has one from earlier. Until it has caught up, its commands are concurrent with all earlier ones, and
+     * it may count on copies that are gone.
+     */
+    void diskReplaced(SimulatedPeer peer) {
+        doubt(peer);
+        end(List.copyOf(subjects.keySet()), none -> false, none -> false).finish(false);
+        subjects.forEach((cid, subject) -> {
+            subject.stored.replaceAll((owner, copies) -> 1);
+            if (List.of(peer.index).containsAll(cluster.content.holders(cid))) {
+                subject.stored.clear();
+            }
+        });
+    }
+
+    /** The content of which the cluster must not lose the last copy. */
+    Set<Cid> stored() {
+        return subjects.keySet().stream()
+                .filter(cid -> !subjects.get(cid).stored.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whether all members know the effect of all commands. */
+    boolean isSettled() {
+        return unsettled.isEmpty();
+    }
+
+    /** Checks safety. It runs after every step. */
     void check() {
         subjects.keySet().forEach(cid -> release(cid, this::mayExceedQuota));
-        boolean quiet = cluster.isConverged() && unsettled.stream().allMatch(Command::isOver);
+        boolean quiet = unsettled.stream().allMatch(Command::isOver) && cluster.isConverged();
         if (quiet) {
             unsettled.stream()
                     .filter(command -> command.succeeded && command.alone)
@@ -202,32 +266,53 @@ final class OwnerModel {
             unsettled.clear();
         }
         subjects.forEach((cid, subject) -> {
-            checkCopies(cid);
-            if (quiet && !subject.must.isEmpty()) {
-                running().forEach(peer -> demand(peer.pin(cid).isPresent(), cid, "is not in the pin set of " + peer));
-                if (running().anyMatch(peer -> !peer.pin(cid).orElseThrow().isRemote(peer.id) && isPinned(peer, cid))
-                        && subject.must.stream().anyMatch(owner -> subject.may.get(owner).recursive)) {
-                    subject.stored.addAll(subject.must);
-                    cluster.content.withdrawn.add(cid);
-                }
+            checkLastCopy(cid);
+            if (quiet) {
+                checkPinset(cid, subject);
             }
         });
     }
 
+    private void checkPinset(Cid cid, Subject subject) {
+        if (subject.must.isEmpty()) {
+            boolean absent = running().allMatch(peer -> peer.pin(cid).isEmpty());
+            demand(absent || !subject.unpinned, cid, "is pinned again after its unpin");
+            subject.unpinned |= absent && running().findAny().isPresent() && subject.may.isEmpty() && !subject.named;
+            return;
+        }
+        running().forEach(peer -> demand(peer.pin(cid).isPresent(), cid, "is not in the pin set of " + peer));
+        if (running().anyMatch(peer -> !peer.pin(cid).orElseThrow().isRemote(peer.id) && isPinned(peer, cid))
+                && subject.must.stream().anyMatch(owner -> subject.may.get(owner).recursive)) {
+            subject.must.forEach(owner -> subject.stored.put(owner, subject.may.get(owner).copies));
+            cluster.content.withdrawn.add(cid);
+        }
+    }
+
     private Stream<SimulatedPeer> running() {
-        return cluster.peers.stream().filter(SimulatedPeer::isUp);
+        return cluster.members().stream().filter(SimulatedPeer::isUp);
     }
 
     private static boolean isPinned(SimulatedPeer peer, Cid cid) {
         return peer.node.pins.get(cid) == IpfsPinStatus.RECURSIVE;
     }
 
-    private void checkCopies(Cid cid) {
+    /** No deletion may leave fewer copies than an owner has asked for. */
+    private void checkDeletion(Cid cid) {
+        checkLastCopy(cid);
+        Subject subject = subjects.get(cid);
+        List<Integer> holders = cluster.content.holders(cid);
+        subject.stored.forEach((owner, known) -> demand(
+                holders.size() >= Math.min(known, subject.may.get(owner).copies),
+                cid,
+                "has lost a copy that " + owner + " needs, and is left on the peers " + holders));
+    }
+
+    private void checkLastCopy(Cid cid) {
         Subject subject = subjects.get(cid);
         release(
                 cid,
                 owner -> mayExceedQuota(owner) || !subject.may.get(owner).until.isAfter(cluster.now()));
-        subject.stored.removeIf(owner -> !subject.may.get(owner).recursive);
+        subject.stored.keySet().removeIf(owner -> !subject.may.get(owner).recursive);
         demand(subject.stored.isEmpty() || !cluster.content.holders(cid).isEmpty(), cid, "has lost its last copy");
         if (subject.stored.isEmpty()) {
             cluster.content.withdrawn.remove(cid);
@@ -237,7 +322,7 @@ final class OwnerModel {
     /** Checks, once all faults are over, that all terms are met and that nothing without an owner remains. */
     void checkHealed(Set<Cid> published) {
         subjects.forEach((cid, subject) -> {
-            Pin pin = cluster.peer(0).pin(cid).orElse(null);
+            Pin pin = cluster.members().get(0).pin(cid).orElse(null);
             demand(
                     running().allMatch(peer -> Objects.equals(peer.pin(cid).orElse(null), pin)),
                     cid,
@@ -258,7 +343,7 @@ final class OwnerModel {
                         .filter(peer -> promise.recursive ? isPinned(peer, cid) : peer.node.pins.containsKey(cid))
                         .count();
                 demand(
-                        copies >= promise.copies && !pin.isExpired(promise.until),
+                        copies >= Math.min(promise.copies, cluster.members().size()) && !pin.isExpired(promise.until),
                         cid,
                         "has " + copies + " copies and misses the terms of " + owner + ", " + promise + ": " + pin);
             }

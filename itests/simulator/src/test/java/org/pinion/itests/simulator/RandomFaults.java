@@ -14,8 +14,15 @@
 package org.pinion.itests.simulator;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** The faults of a {@link RandomRun}. */
 final class RandomFaults {
@@ -26,6 +33,11 @@ final class RandomFaults {
     /** No protocol survives a majority of wrong clocks, so only this peer's goes wrong. */
     private final int unsynchronized;
 
+    /** The step before which each absent peer does not start. */
+    private final Map<SimulatedPeer, Integer> absentUntil = new HashMap<>();
+
+    private int step;
+
     RandomFaults(SimulatedCluster cluster, Consumer<String> log) {
         this.cluster = cluster;
         this.log = log;
@@ -35,7 +47,7 @@ final class RandomFaults {
 
     void inject(SimulatedPeer peer) {
         Feature feature = Feature.values()[random.nextInt(Feature.values().length)];
-        switch (random.nextInt(13)) {
+        switch (random.nextInt(16)) {
             case 0 -> apply(peer + " is killed", peer::kill);
             case 1 -> peer.beforePinWrite.add(() -> apply(peer + " is killed before it writes a pin", peer::kill));
             case 2 ->
@@ -45,12 +57,60 @@ final class RandomFaults {
             case 5 -> apply(peer + " receives no records", () -> cluster.recordLog.hold(peer));
             case 6 -> apply(peer + " has a full disk", () -> peer.diskFull = true);
             case 7 -> apply(peer + " stops " + feature, () -> peer.process().stop(feature));
-            case 8 -> setClock(cluster.peer(unsynchronized));
+            case 8 -> setClock();
+            case 9 -> stayAway(peer);
+            case 10 -> cutInTwo();
+            case 11 -> losePower();
             default -> heal();
         }
     }
 
-    private void setClock(SimulatedPeer peer) {
+    /** Keeps a peer away, or kills all. */
+    void interrupt(SimulatedPeer peer) {
+        if (random.nextBoolean()) {
+            stayAway(peer);
+        } else {
+            losePower();
+        }
+    }
+
+    private void stayAway(SimulatedPeer peer) {
+        absentUntil.put(peer, step + random.nextInt(20));
+        apply(peer + " is killed and stays away", peer::kill);
+    }
+
+    private void cutInTwo() {
+        int[] side = IntStream.range(0, cluster.peers.size())
+                .filter(any -> random.nextBoolean())
+                .toArray();
+        apply("the peers " + Arrays.toString(side) + " are cut off", () -> cluster.partition(side));
+    }
+
+    /** The peers start again when a step picks them, and so in any order. */
+    private void losePower() {
+        absentUntil.clear();
+        absentUntil.put(cluster.peer(random.nextInt(cluster.peers.size())), step + random.nextInt(20));
+        apply("all peers are killed", () -> cluster.peers.forEach(SimulatedPeer::kill));
+    }
+
+    /** Counts a step, and starts its peer if that is down and may return. Returns whether the peer can take a command instead. */
+    boolean beginStep(SimulatedPeer peer) {
+        step++;
+        if (peer.isUp()) {
+            return peer.process().hasJoined();
+        }
+        if (step >= absentUntil.getOrDefault(peer, 0)) {
+            restart(peer);
+        }
+        return false;
+    }
+
+    /** Of two peers neither can tell which clock is wrong. */
+    private void setClock() {
+        if (cluster.members().size() < 3) {
+            return;
+        }
+        SimulatedPeer peer = cluster.peer(unsynchronized);
         int days = random.nextInt(4) == 0 ? -40 : 40;
         apply("the clock of " + peer + " is off by " + days + " days", () -> peer.clockOffset = Duration.ofDays(days));
         if (random.nextBoolean()) {
@@ -63,9 +123,11 @@ final class RandomFaults {
         fault.run();
     }
 
-    void restart(SimulatedPeer peer) {
+    private void restart(SimulatedPeer peer) {
         peer.diskFull = false;
-        apply(peer + " starts", peer::start);
+        if (!cluster.lost.contains(peer)) {
+            apply(peer + " starts", peer::start);
+        }
     }
 
     void heal() {
@@ -73,7 +135,10 @@ final class RandomFaults {
         cluster.partition();
         cluster.pinLog.release();
         cluster.recordLog.release();
-        for (SimulatedPeer peer : cluster.peers) {
+        List<SimulatedPeer> peers = new ArrayList<>(cluster.peers);
+        peers.removeAll(cluster.lost);
+        Collections.shuffle(peers, random);
+        for (SimulatedPeer peer : peers) {
             peer.diskFull = false;
             peer.clockOffset = Duration.ZERO;
             peer.beforePinWrite.clear();

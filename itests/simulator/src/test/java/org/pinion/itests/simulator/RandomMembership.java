@@ -16,74 +16,253 @@ package org.pinion.itests.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.cluster.PeerRemoval;
+import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.internal.TrustTables;
 
-/** The joins and removals of a {@link RandomRun}. Deaths and restarts are among its faults. */
+/** The joins and removals of a {@link RandomRun}, and the machines that it loses for good. Deaths and restarts are among its faults. */
 final class RandomMembership {
-    private static final int MAX_PEERS = 4;
+    static final int MAX_PEERS = 7;
+
+    /** The table in which removed peers write. */
+    private static final String OUTSIDERS = "outsiders";
+
+    private static final Duration LIMIT = Duration.ofMinutes(15);
 
     private final SimulatedCluster cluster;
+    private final OwnerModel model;
+    private final int minMembers;
     private final Consumer<String> log;
     private final Map<CompletableFuture<?>, SimulatedProcess> removals = new LinkedHashMap<>();
+
+    /** The peers whose removal was acknowledged, each with the peer that did. */
+    private final Map<SimulatedPeer, SimulatedPeer> removed = new LinkedHashMap<>();
+
+    /** The peers whose disks lack what all members once had. */
+    private final Set<SimulatedPeer> behind = new HashSet<>();
+
+    /** The peers that have written since the start of their removal. */
+    private final Set<SimulatedPeer> unheard = new HashSet<>();
+
+    /** The peer that is to be removed, until all members know that it was. */
     private SimulatedPeer leaving;
 
-    RandomMembership(SimulatedCluster cluster, Consumer<String> log) {
+    RandomMembership(SimulatedCluster cluster, OwnerModel model, int minMembers, Consumer<String> log) {
         this.cluster = cluster;
+        this.model = model;
+        this.minMembers = minMembers;
         this.log = log;
     }
 
-    /** Adds a peer or removes one. All removals of a run are of the same peer, which may be dead or get the command itself. */
+    /** Adds a peer, loses one or removes one. The peer that is removed may be dead, or get the command itself. */
     void change(SimulatedPeer at) {
         Random random = cluster.loop.random;
-        if (cluster.peers.size() < MAX_PEERS && random.nextBoolean()) {
+        List<SimulatedPeer> members = cluster.members();
+        if (cluster.peers.size() < MAX_PEERS && random.nextInt(3) == 0) {
             SimulatedPeer added = cluster.addPeer();
-            log.accept(added + " joins");
+            log.accept(added + " joins at " + at);
+            added.bootstrap.add(at);
+            List<SimulatedPeer> gone = List.copyOf(cluster.former);
+            added.trusts = added.trusts.and(id -> gone.stream().noneMatch(peer -> peer.id.equals(id)));
+            behind.add(added);
             added.start();
             return;
         }
-        if (leaving == null) {
-            leaving = cluster.peer(random.nextInt(cluster.peers.size()));
+        if (leaving == null && members.size() > minMembers) {
+            leaving = members.get(random.nextBoolean() ? members.size() - 1 : random.nextInt(members.size()));
+            if (random.nextInt(3) == 0 && members.size() > 2 && !behind.contains(leaving) && hasOtherSources(leaving)) {
+                lose(leaving);
+                return;
+            }
         }
-        log.accept(at + ": peers rm " + leaving);
-        removals.put(at.process().call(() -> at.operator().removePeer(leaving.id.toString())), at.process());
+        if (leaving != null && !removed.containsKey(leaving)) {
+            remove(at, leaving);
+        }
     }
 
-    /** After the faults: checks that an acknowledged removal holds on all other peers, and brings the peer back with its copies. */
-    void readmit() {
-        if (leaving == null) {
+    private void lose(SimulatedPeer peer) {
+        log.accept(peer + " is lost for good");
+        PeerImage.withNewStore(peer).restore();
+        cluster.lost.add(peer);
+        cluster.former.add(peer);
+        model.diskReplaced(peer);
+    }
+
+    private void remove(SimulatedPeer at, SimulatedPeer peer) {
+        log.accept(at + ": peers rm " + peer);
+        if (!model.isSettled()) {
+            unheard.add(peer);
+        }
+        model.doubt(peer);
+        CompletableFuture<PeerRemoval.Progress> removal =
+                at.process().call(() -> at.operator().removePeer(peer.id.toString()));
+        removals.put(
+                removal.whenComplete((last, failure) -> {
+                    log.accept("    "
+                            + (failure == null
+                                    ? last
+                                    : ClusterException.of(failure).getMessage()) + ": peers rm " + peer);
+                    if (failure == null) {
+                        removed.putIfAbsent(peer, at);
+                    }
+                }),
+                at.process());
+    }
+
+    /** Whether all members know of a peer's removal, so that its commands must have no effect. */
+    boolean isRemoved(SimulatedPeer peer) {
+        return cluster.former.contains(peer);
+    }
+
+    /** Whether a peer's drain belongs to its removal. */
+    boolean isLeaving(SimulatedPeer peer) {
+        return peer == leaving;
+    }
+
+    /** Notes a command, which a peer that is being removed may never get across. */
+    void commandBegan(SimulatedPeer at) {
+        if (at == leaving) {
+            unheard.add(at);
+            model.doubt(at);
+        }
+    }
+
+    /** Lets a removed peer write a record and unpin, while all members know of its removal. */
+    void writeAsOutsider(SimulatedPeer peer, Cid cid) {
+        if (!behind.isEmpty()) {
             return;
         }
-        cluster.runUntil(
-                Duration.ofMinutes(15),
-                () -> removals.entrySet().stream()
-                        .allMatch(removal ->
-                                removal.getKey().isDone() || !removal.getValue().isAlive()));
-        cluster.run(Duration.ofSeconds(5));
-        List<SimulatedPeer> others =
-                cluster.peers.stream().filter(peer -> peer != leaving).toList();
-        if (removals.keySet().stream().anyMatch(removal -> removal.isDone() && !removal.isCompletedExceptionally())) {
-            others.forEach(peer -> assertThat(peer.get(PeerNames.class).members())
-                    .as("the members at %s", peer)
-                    .doesNotContain(leaving.id));
+        log.accept(peer + ", which was removed, writes a record and unpins " + TrackerFakes.number(cid));
+        unheard.add(peer);
+        var unusedRecord =
+                peer.process().call(() -> peer.get(ClusterRecords.class).put(OUTSIDERS, peer.toString(), new byte[0]));
+        var unusedUnpin = peer.process().call(() -> peer.pin(cid).map(peer.get(Consensus.class)::logUnpin));
+    }
+
+    /**
+     * A cluster survives the loss of a disk if another member has its state. A removal is not lost with the disk of its author. Under CRDT,
+     * a member that has not heard of a removal passes on what the removed peer has written, so that case is left out.
+     */
+    boolean mayLoseDiskOf(SimulatedPeer peer) {
+        return leaving == null
+                && (unheard.isEmpty() || cluster.mode == SimulatedCluster.Mode.RAFT)
+                && !cluster.former.contains(peer)
+                && hasOtherSources(peer);
+    }
+
+    private boolean hasOtherSources(SimulatedPeer peer) {
+        return cluster.members().stream().anyMatch(other -> other != peer && !behind.contains(other));
+    }
+
+    void diskReplaced(SimulatedPeer peer) {
+        behind.add(peer);
+    }
+
+    /** Checks that no removal is undone at a peer that knew of it. It runs after every step. */
+    void check() {
+        if (leaving != null
+                && removed.containsKey(leaving)
+                && cluster.members().stream().allMatch(peer -> peer == leaving || knowsOfRemoval(peer, leaving))) {
+            log.accept("all members know that " + leaving + " was removed");
+            cluster.former.add(leaving);
+            model.diskReplaced(leaving);
+            leaving = null;
         }
-        log.accept(leaving + " is readmitted");
-        SimulatedCluster.await(others.get(0).get(Membership.class).addPeer(leaving.id));
-        new TrustTables(others.get(0).process().parts).liftRemovals(leaving.id);
+        boolean converged = cluster.isConverged();
+        if (converged) {
+            behind.clear();
+        }
+        removed.forEach((peer, remover) -> {
+            for (SimulatedPeer member : cluster.open()) {
+                boolean knew =
+                        (member == remover && !behind.contains(member)) || (converged && cluster.former.contains(peer));
+                if (member != peer && knew) {
+                    assertThat(knowsOfRemoval(member, peer))
+                            .as("%s is removed at %s", peer, member)
+                            .isTrue();
+                    assertThat(member.get(ClusterRecords.class).get(OUTSIDERS, peer.toString()))
+                            .as("the record of the removed %s at %s", peer, member)
+                            .isEmpty();
+                }
+            }
+        });
+    }
+
+    private boolean knowsOfRemoval(SimulatedPeer member, SimulatedPeer peer) {
+        return cluster.mode == SimulatedCluster.Mode.RAFT
+                ? cluster.removed.contains(peer.id)
+                : member.isUp()
+                        && new TrustTables(member.process().parts).of(peer.id).equals(Optional.of(false));
+    }
+
+    /** After the faults: repeats unfinished joins and removals, and then stops the removed peers or trusts them again. */
+    void finish(Runnable wait) {
+        for (SimulatedPeer peer : cluster.members()) {
+            if (peer.bootstrap.stream().anyMatch(contact -> contact == leaving || cluster.former.contains(contact))
+                    && !peer.process().hasJoined()) {
+                log.accept(peer + " starts with other bootstrap peers");
+                peer.startAtMembers();
+            }
+        }
+        for (Instant end = cluster.in(LIMIT); leaving != null || isRemoving(); wait.run()) {
+            assertThat(cluster.now()).as("the removal of %s", leaving).isBefore(end);
+            if (leaving != null && !removed.containsKey(leaving) && !isRemoving()) {
+                List<SimulatedPeer> others =
+                        cluster.open().stream().filter(peer -> peer != leaving).toList();
+                if (!others.isEmpty()) {
+                    remove(others.get(cluster.loop.random.nextInt(others.size())), leaving);
+                }
+            }
+        }
+        wait.run();
+        for (SimulatedPeer peer : List.copyOf(removed.keySet())) {
+            if (cluster.lost.contains(peer) || unheard.contains(peer) || cluster.loop.random.nextBoolean()) {
+                peer.kill();
+            } else {
+                readmit(peer);
+            }
+        }
+    }
+
+    private boolean isRemoving() {
+        return removals.entrySet().stream()
+                .anyMatch(removal ->
+                        !removal.getKey().isDone() && removal.getValue().isAlive());
+    }
+
+    private void readmit(SimulatedPeer peer) {
+        log.accept(peer + " is readmitted");
+        SimulatedPeer member = cluster.open().get(0);
+        removed.remove(peer);
+        cluster.former.remove(peer);
+        model.diskReplaced(peer);
+        SimulatedCluster.await(member.get(Membership.class).addPeer(peer.id));
+        new TrustTables(member.process().parts).liftRemovals(peer.id);
+        peer.start();
     }
 
     void checkHealed() {
-        List<PeerId> all = cluster.peers.stream().map(peer -> peer.id).toList();
-        cluster.peers.forEach(peer -> assertThat(peer.get(PeerNames.class).members())
-                .as("the members at %s", peer)
-                .hasSameElementsAs(all));
+        List<PeerId> all = cluster.members().stream().map(peer -> peer.id).toList();
+        cluster.members()
+                .forEach(peer -> assertThat(peer.get(PeerNames.class).members())
+                        .as("the members at %s", peer)
+                        .hasSameElementsAs(all));
     }
 }

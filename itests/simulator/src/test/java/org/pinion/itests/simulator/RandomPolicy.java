@@ -55,10 +55,10 @@ final class RandomPolicy {
 
     /** Every peer runs exactly the rows of the table, with the same values. */
     void checkHealed() {
-        SimulatedPeer first = cluster.peer(0);
+        SimulatedPeer first = cluster.members().get(0);
         List<String> rows = SimulatedCluster.drain(
                 first.get(ClusterRecords.class).scan(ClusterPolicy.TABLE, "").map(ClusterRecord::key));
-        for (SimulatedPeer peer : cluster.peers) {
+        for (SimulatedPeer peer : cluster.members()) {
             assertThat(peer.problems()).doesNotContain(ClusterPolicy.NOT_APPLIED);
             assertThat(peer.get(PolicySettings.class).entries().keySet())
                     .as("the policy of %s", peer)

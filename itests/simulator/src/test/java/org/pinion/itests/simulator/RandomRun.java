@@ -46,6 +46,7 @@ import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.placement.ReplicaController;
 
 /** One seed: commands of all actors through every write path, mixed with faults, and checked against the {@link OwnerModel}. */
 final class RandomRun {
@@ -64,7 +65,17 @@ final class RandomRun {
     private static final Cid SHORT_LIVED = cid(0);
 
     private static final long QUOTA_BYTES = 2_500;
-    private static final int PEERS = 3;
+
+    /** The sizes at the start. Most clusters are small, because their commands and faults meet more often. */
+    private static final List<Integer> PEERS = List.of(3, 3, 3, 3, 3, 3, 2, 4, 4, 5, RandomMembership.MAX_PEERS);
+
+    /** One run in ten has such a pause: beyond the report of a problem, the grace period, or the retention of the trash. */
+    private static final List<Duration> LONG_PAUSES =
+            Stream.of(4, 4, 4, 4, 4, 4, 4, 11, 11, 61).map(Duration::ofMinutes).toList();
+
+    /** The longest time between two checks. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+
     private static final int STEPS = 40;
     private static final Duration MONTH = Duration.ofDays(30);
 
@@ -74,6 +85,13 @@ final class RandomRun {
     private final RandomFaults faults;
     private final RandomMembership membership;
     private final RandomPolicy policy;
+    private final RandomDisks disks;
+    private final ClusterInvariants invariants;
+    private final int peers;
+
+    /** The highest replication factor of the run. So many members always remain. */
+    private final int maxCopies;
+
     private final List<String> steps = new ArrayList<>();
     private final Map<OwnerModel.Command, SimulatedProcess> inFlight = new LinkedHashMap<>();
     private final Instant inAMonth;
@@ -85,7 +103,11 @@ final class RandomRun {
         random = cluster.loop.random;
         model = new OwnerModel(cluster, CIDS);
         faults = new RandomFaults(cluster, this::log);
-        membership = new RandomMembership(cluster, this::log);
+        peers = oneOf(PEERS);
+        maxCopies = peers < 4 ? 2 : 3;
+        membership = new RandomMembership(cluster, model, maxCopies, this::log);
+        disks = new RandomDisks(cluster, model, membership, this::log);
+        invariants = new ClusterInvariants(cluster, CIDS);
         policy = new RandomPolicy(cluster, this::log);
         inAMonth = cluster.in(MONTH);
     }
@@ -114,7 +136,13 @@ final class RandomRun {
 
     private void run() {
         cluster.section("maintenance.trash").put("retention", random.nextBoolean() ? "1h" : "0s");
-        cluster.start(PEERS);
+        cluster.section("maintenance.repair").put("grace.period", oneOf(List.of("0s", "1m", "10m")));
+        cluster.checksHealth = true;
+        cluster.joining = random.nextInt(4) > 0;
+        log(peers + " peers that " + (cluster.joining ? "join" : "list each other") + ", "
+                + cluster.section("maintenance.repair") + ", " + cluster.section("maintenance.trash"));
+        cluster.start(peers);
+        cluster.runUntil(Duration.ofMinutes(1), () -> cluster.open().size() == peers && cluster.isConverged());
         cluster.peer(0).operator().call("SetQuota", "user=" + LIMITED, "bytes=" + QUOTA_BYTES);
         model.limit(LIMITED, QUOTA_BYTES);
         // Some runs have few kinds of commands, so that those meet often.
@@ -131,45 +159,67 @@ final class RandomRun {
                         faults::inject)
                 .filter(kind -> random.nextInt(3) > 0)
                 .forEach(kinds::add);
-        if (random.nextInt(4) == 0) {
-            kinds.add(membership::change);
+        Stream.<Consumer<SimulatedPeer>>of(membership::change, disks::change)
+                .filter(kind -> random.nextInt(3) == 0)
+                .forEach(kinds::add);
+        if (random.nextInt(6) == 0) {
+            // Members that were away meet peers that have joined or were removed meanwhile.
+            kinds = List.of(
+                    this::operatorClaims, membership::change, membership::change, faults::interrupt, disks::change);
         }
+        int longPause = random.nextInt(STEPS * 10);
         for (int step = 0; step < STEPS; step++) {
             SimulatedPeer peer = oneOf(cluster.peers);
             cid = random.nextBoolean() ? cid : oneOf(CIDS);
-            if (peer.isUp()) {
-                oneOf(kinds).accept(peer);
-            } else {
-                faults.restart(peer);
+            if (faults.beginStep(peer)) {
+                if (membership.isRemoved(peer)) {
+                    membership.writeAsOutsider(peer, cid);
+                } else {
+                    oneOf(kinds).accept(peer);
+                }
             }
-            advance(Duration.ofMillis(random.nextInt(oneOf(List.of(2, 40, 1_500, 1_500, 8_000)))));
+            advance(
+                    step == longPause
+                            ? oneOf(LONG_PAUSES)
+                            : Duration.ofMillis(random.nextInt(oneOf(List.of(2, 40, 1_500, 1_500, 8_000)))));
         }
         faults.heal();
-        membership.readmit();
+        membership.finish(this::endDrainsAndTrash);
         awaitHealing();
         log("done after " + cluster.loop.events() + " events");
     }
 
     private void advance(Duration time) {
-        cluster.run(time);
+        Duration left = time;
+        for (; left.compareTo(CHECK_INTERVAL) > 0; left = left.minus(CHECK_INTERVAL)) {
+            cluster.run(CHECK_INTERVAL);
+            check();
+        }
+        cluster.run(left);
+        check();
+    }
+
+    private void check() {
         inFlight.forEach((command, process) -> {
             if (!process.isAlive() && !command.isOver()) {
                 command.finish(false);
             }
         });
         inFlight.keySet().removeIf(OwnerModel.Command::isOver);
+        membership.check();
         model.check();
+        invariants.check();
     }
 
     private void awaitHealing() {
-        Instant deadline = cluster.in(Duration.ofMinutes(15));
-        advance(Duration.ofSeconds(20));
-        cluster.peers.forEach(peer -> peer.process().call(() -> peer.operator().call("PeerResume", "peer=" + peer.id)));
+        Instant deadline = cluster.in(Duration.ofMinutes(45));
+        endDrainsAndTrash();
         while (true) {
-            advance(Duration.ofSeconds(10));
+            endDrainsAndTrash();
             try {
                 assertThat(inFlight).as("commands without a response").isEmpty();
                 model.checkHealed(published());
+                invariants.checkHealed();
                 checkUsersLists();
                 membership.checkHealed();
                 policy.checkHealed();
@@ -182,13 +232,28 @@ final class RandomRun {
         }
     }
 
+    private void endDrainsAndTrash() {
+        for (SimulatedPeer peer : cluster.open()) {
+            if (peer.get(ReplicaController.class).isLeaving(peer.id) && !membership.isLeaving(peer)) {
+                var unused = peer.process().call(() -> peer.operator().call("PeerResume", "peer=" + peer.id));
+            }
+        }
+        cluster.open().stream()
+                .filter(peer ->
+                        !"0s".equals(peer.process().section("maintenance.trash").get("retention")))
+                .limit(1)
+                .forEach(peer -> peer.process()
+                        .call(() -> peer.operator().call("SetPolicy", "key=maintenance.trash.retention", "value=0s")));
+        advance(CHECK_INTERVAL);
+    }
+
     private Set<Cid> published() {
-        PinClaims claims = cluster.peer(0).get(PinClaims.class);
+        PinClaims claims = cluster.members().get(0).get(PinClaims.class);
         return CIDS.stream().filter(one -> claims.claim(one).isPresent()).collect(Collectors.toSet());
     }
 
     private void checkUsersLists() {
-        SimulatedPeer peer = cluster.peer(0);
+        SimulatedPeer peer = cluster.members().get(0);
         for (String user : USERS) {
             assertThat(drain(peer.get(PinRequests.class).list(caller(user), null)))
                     .as("the requests of %s", user)
@@ -207,6 +272,8 @@ final class RandomRun {
 
     private void start(SimulatedPeer peer, String text, OwnerModel.Command command, Runnable call) {
         log(peer + ": " + text);
+        command.runsAt(peer);
+        membership.commandBegan(peer);
         inFlight.put(command, peer.process());
         peer.process()
                 .call(() -> {
@@ -235,13 +302,14 @@ final class RandomRun {
     }
 
     private Pin randomPin(boolean mayBeDirect) {
-        int copies = oneOf(List.of(1, 1, 2, -1));
+        int copies = oneOf(List.of(1, 1, 2, 2, maxCopies, -1));
+        int most = copies > 0 && random.nextInt(4) == 0 ? copies + 1 : copies;
         Instant expiry =
                 random.nextBoolean() ? null : cid.equals(SHORT_LIVED) ? cluster.in(Duration.ofSeconds(20)) : inAMonth;
         return Pin.of(
                 cid,
                 PinOptions.builder()
-                        .replication(copies, copies)
+                        .replication(copies, most)
                         .expireAt(expiry)
                         .mode(mayBeDirect && random.nextInt(6) == 0 ? PinMode.DIRECT : PinMode.RECURSIVE)
                         .build());
@@ -251,15 +319,15 @@ final class RandomRun {
             SimulatedPeer peer, String owner, String verb, Pin pin, OwnerModel.Force force, Consumer<Pin> call) {
         PinOptions terms = pin.options();
         OwnerModel.Promise promise = new OwnerModel.Promise(
-                pin.isEverywhere() ? PEERS : Math.max(1, terms.replicationMin()),
+                pin.isEverywhere() ? OwnerModel.EVERYWHERE : Math.max(1, terms.replicationMin()),
                 pin.maxDepth() != 0,
                 Objects.requireNonNullElse(terms.expireAt(), Instant.MAX));
         if (owner.equals(LIMITED)) {
             // The new terms replace restored ones, and may then be refused.
             model.end(List.of(cid), RESTORED::equals, one -> false).finish(false);
         }
-        String text = owner + " " + verb + " " + number(cid) + " (" + terms.replicationMin() + " copies, "
-                + terms.mode() + ", until " + terms.expireAt() + ")";
+        String text = owner + " " + verb + " " + number(cid) + " (" + terms.replicationMin() + " to "
+                + terms.replicationMax() + " copies, " + terms.mode() + ", until " + terms.expireAt() + ")";
         start(peer, text, model.claim(owner, List.of(cid), promise, force), () -> call.accept(pin));
     }
 

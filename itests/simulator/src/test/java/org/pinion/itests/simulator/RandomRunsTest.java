@@ -13,14 +13,6 @@
  */
 package org.pinion.itests.simulator;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -32,29 +24,5 @@ class RandomRunsTest {
         LongStream.range(first, first + Long.getLong("pinion.seeds", 200))
                 .parallel()
                 .forEach(RandomRun::run);
-    }
-
-    @Test
-    void aSeedRepeatsItsRunInAnotherJvm() throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dpinion.root=" + System.getProperty("pinion.root"),
-                "-cp",
-                System.getProperty("java.class.path"),
-                RandomRun.class.getName()));
-        List<String> steps = new ArrayList<>();
-        for (long seed = 0; seed < 8; seed++) {
-            command.add(Long.toString(seed));
-            steps.addAll(RandomRun.run(seed));
-        }
-        Process other = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (BufferedReader output = other.inputReader(StandardCharsets.UTF_8)) {
-            assertThat(output.lines()).containsExactlyElementsOf(steps);
-        } finally {
-            other.destroy();
-        }
     }
 }

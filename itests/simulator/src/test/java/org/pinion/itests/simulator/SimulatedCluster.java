@@ -101,6 +101,9 @@ public final class SimulatedCluster implements AutoCloseable {
     /** The peers whose removal all members know of, and those that are lost for good. */
     final Set<SimulatedPeer> former = new HashSet<>();
 
+    /** The machines that never start again. */
+    final Set<SimulatedPeer> lost = new HashSet<>();
+
     private final Map<String, Map<String, Object>> sections = new HashMap<>();
     private Set<SimulatedPeer> isolated = Set.of();
 
@@ -183,6 +186,13 @@ public final class SimulatedCluster implements AutoCloseable {
     /** The peers that are expected to get every change. */
     List<SimulatedPeer> members() {
         return peers.stream().filter(peer -> !former.contains(peer)).toList();
+    }
+
+    /** The members that serve clients. */
+    List<SimulatedPeer> open() {
+        return members().stream()
+                .filter(peer -> peer.isUp() && peer.process().hasJoined())
+                .toList();
     }
 
     List<SimulatedPeer> voters() {

@@ -40,7 +40,7 @@ public final class SimulatedContent {
     /** The root blocks that peers read, such as cluster DAGs. */
     public final Map<Cid, byte[]> blocks = new HashMap<>();
 
-    /** Called when a node has deleted a complete copy. */
+    /** Called when the node of a member has deleted a complete copy. */
     public Consumer<Cid> onDeletion = cid -> {};
 
     private final Map<Cid, List<PbLink>> folders = new HashMap<>();
@@ -54,9 +54,9 @@ public final class SimulatedContent {
         return sizes.getOrDefault(cid, DEFAULT_BYTES);
     }
 
-    /** The indexes of the peers that have a complete copy, whether they run or not. */
+    /** The indexes of the members that have a complete copy, whether they run or not. */
     public List<Integer> holders(Cid cid) {
-        return cluster.peers.stream()
+        return cluster.members().stream()
                 .filter(peer -> peer.node.copies.contains(cid))
                 .map(peer -> peer.index)
                 .toList();
