@@ -21,6 +21,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.pinion.config.PeerFiles;
 import org.pinion.config.identity.PeerSecrets;
 import org.pinion.config.init.MemberTemplate;
@@ -29,6 +33,7 @@ import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
@@ -45,6 +50,7 @@ import org.pinion.spi.config.MemberTemplates;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.records.ClusterRecords;
@@ -55,6 +61,9 @@ final class InvitingPeer implements AutoCloseable {
     final Path folder;
     final ConfigRevision config;
     final PeerSecrets secrets;
+    final List<PeerId> members = new CopyOnWriteArrayList<>();
+    final Set<PeerId> listedAsTrusted = ConcurrentHashMap.newKeySet();
+    final List<String> eventTypes = new CopyOnWriteArrayList<>();
     private final TestServices services = new TestServices();
     Host host;
     Invitations invitations;
@@ -69,14 +78,16 @@ final class InvitingPeer implements AutoCloseable {
         Class<?>[] types = consensus.equals("crdt")
                 ? new Class<?>[] {Consensus.class, NamedCluster.class}
                 : new Class<?>[] {Consensus.class};
-        services.put(Consensus.class, answering(Consensus.class, List.of(), types));
-        services.put(TrustPolicy.class, answering(TrustPolicy.class, false, TrustPolicy.class));
+        services.put(Consensus.class, answering(Consensus.class, arguments -> members, types));
+        services.put(
+                TrustPolicy.class,
+                answering(TrustPolicy.class, peer -> listedAsTrusted.contains((PeerId) peer[0]), TrustPolicy.class));
         services.put(ClusterRecords.class, records);
         services.put(
                 ClusterConfig.class,
                 answering(
                         ClusterConfig.class,
-                        ClusterSettingsReader.joining(config, DaemonFlags.NONE),
+                        arguments -> ClusterSettingsReader.joining(config, DaemonFlags.NONE),
                         ClusterConfig.class));
         services.put(
                 MemberTemplates.class,
@@ -85,12 +96,12 @@ final class InvitingPeer implements AutoCloseable {
         invitations = activate();
     }
 
-    private static <T> T answering(Class<T> type, Object answer, Class<?>... types) {
+    private static <T> T answering(Class<T> type, Function<Object[], ?> answer, Class<?>... types) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), types, (proxy, method, arguments) -> switch (method.getName()) {
                     case "equals" -> proxy == arguments[0];
                     case "hashCode" -> System.identityHashCode(proxy);
-                    default -> answer;
+                    default -> answer.apply(arguments);
                 }));
     }
 
@@ -119,7 +130,7 @@ final class InvitingPeer implements AutoCloseable {
     }
 
     private Invitations activate() {
-        EventLog events = answering(EventLog.class, "", EventLog.class);
+        EventLog events = answering(EventLog.class, event -> eventTypes.add(((Event) event[0]).type()), EventLog.class);
         return new Invitations(services.context(), new TestFolder(folder), secrets, events, Executors.onClassPath());
     }
 

@@ -33,6 +33,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.config.view.ClusterWideSettings;
 import org.pinion.ipld.multiformats.KeyType;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.Multibase;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
@@ -281,7 +283,7 @@ class JoinTest {
     @Test
     void invitationsOfTheLastReleaseStayOpenUntilARotation() throws IOException {
         InvitingPeer inviter = inviter();
-        List<String> invitations = List.of(inviter.invite(), inviter.invite(), inviter.invite());
+        List<String> invitations = List.of(inviter.invite(), inviter.invite());
         join("earlier", invitations.get(0));
         Path file = inviter.folder.resolve("pinion/invitations");
         Files.writeString(file, Files.readString(file).replaceAll("(?m) \\S+ \\S+$", ""));
@@ -289,10 +291,82 @@ class JoinTest {
 
         assertThatThrownBy(() -> join("earlier", invitations.get(0), options("", true, Map.of())))
                 .hasMessageContaining("already used");
-        join("new", invitations.get(1));
+        assertThat(inviter.invitations.list()).hasSize(1);
         inviter.secrets.rotate(new ClusterSecrets("ab".repeat(32), "", ""));
         inviter.restart();
-        assertRefused(invitations.get(2), "secret was rotated");
+        assertRefused(invitations.get(1), "secret was rotated");
+    }
+
+    @Test
+    void theNewPeerGetsTheDirectAddressesOfTrustedMembersAndLoopbackOnlyAsALastResort() throws IOException {
+        InvitingPeer inviter = inviter();
+        PeerId far = member(
+                inviter,
+                "/ip4/127.0.0.1/tcp/1",
+                "/ip6/::1/tcp/2",
+                "/ip4/192.0.2.1/tcp/3",
+                "/dnsaddr/far.example",
+                "/ip4/192.0.2.1/udp/4/quic-v1",
+                "/ip4/192.0.2.2/tcp/5/p2p/" + inviter.host.id() + "/p2p-circuit");
+        PeerId near = member(inviter, "/ip4/127.0.0.1/tcp/6");
+        inviter.listedAsTrusted.remove(member(inviter, "/ip4/192.0.2.3/tcp/7"));
+        inviter.members.add(inviter.host.id());
+
+        join("new", inviter.invite());
+
+        assertThat(Files.readAllLines(root.resolve("new/peerstore")))
+                .containsExactlyInAnyOrder(
+                        inviter.host.listenAddresses().get(0) + "/p2p/" + inviter.host.id(),
+                        "/ip4/192.0.2.1/tcp/3/p2p/" + far,
+                        "/dnsaddr/far.example/p2p/" + far,
+                        "/ip4/127.0.0.1/tcp/6/p2p/" + near);
+        assertThat(inviter.records.get(
+                        TrustRecord.INVITERS_TABLE, inviter.host.id().toString()))
+                .isPresent();
+        assertThat(inviter.eventTypes).containsExactly("invitation.created", "invitation.used");
+    }
+
+    private static PeerId member(InvitingPeer inviter, String... addresses) {
+        PeerId id = PeerId.of(PrivateKey.generate(KeyType.ED25519));
+        inviter.members.add(id);
+        inviter.listedAsTrusted.add(id);
+        inviter.host
+                .peerstore()
+                .addAddresses(id, Stream.of(addresses).map(Multiaddr::parse).toList(), Duration.ofHours(1));
+        return id;
+    }
+
+    @Test
+    void aPeerThatCannotWriteRecordsInvitesNobody() throws IOException {
+        InvitingPeer inviter = inviter();
+        inviter.records.setUnavailable("it is not trusted");
+
+        assertThatThrownBy(inviter::invite).hasMessage("this peer cannot invite: it is not trusted");
+    }
+
+    @Test
+    void aPeerChangesOnlyTheTrustInOthersAndSaysIfAListOverridesIt() throws IOException {
+        InvitingPeer inviter = inviter();
+        String self = inviter.host.id().toString();
+        PeerId listed = member(inviter);
+        PeerId other = PeerId.of(PrivateKey.generate(KeyType.ED25519));
+        Stream.of(listed, other).forEach(peer -> inviter.invitations.trust(peer.toString()));
+
+        assertThatThrownBy(() -> inviter.invitations.trust(self)).hasMessageContaining("is this peer");
+        assertThatThrownBy(() -> inviter.invitations.distrust(self)).hasMessageContaining("is this peer");
+        assertThat(inviter.invitations.distrust(listed.toString()).message()).contains("still trusts everybody");
+        assertThat(inviter.invitations.distrust(other.toString()).message()).contains("no longer trusted");
+        assertThat(TrustRecord.readInForce(table -> inviter.records.scan(table, "")))
+                .isEqualTo(Map.of(inviter.host.id(), true, listed, false, other, false));
+    }
+
+    @Test
+    void aStoppedBundleAdmitsNobody() throws IOException {
+        InvitingPeer inviter = inviter();
+        String invitation = inviter.invite();
+        inviter.invitations.close();
+
+        assertRefused(invitation, "does not accept this invitation");
     }
 
     @Test
