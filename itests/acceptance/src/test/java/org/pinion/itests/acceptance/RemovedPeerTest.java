@@ -1,0 +1,122 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Rest;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** A removed peer tries to come back, on real peers. The simulator and the tests of invitations have the variants. */
+@EnabledIfSystemProperty(
+        named = "pinion.long",
+        matches = "true",
+        disabledReason = "takes a minute: ./pinion test --long")
+class RemovedPeerTest {
+    @TempDir
+    Path folder;
+
+    private final List<TestPeer> peers = new ArrayList<>();
+
+    @AfterEach
+    void stopPeers() {
+        peers.forEach(TestPeer::close);
+    }
+
+    private TestPeer peer(String name) {
+        TestPeer peer = new TestPeer(name, folder.resolve(name));
+        peers.add(peer);
+        return peer;
+    }
+
+    private TestPeer withTheSecret(String name) {
+        return peer(name).init(TestCluster.SECRET, NodeContent::enableReading);
+    }
+
+    private static void await(TestPeer peer, String path, String text) {
+        Await.until(
+                peer.name() + " answers " + path + " with " + text,
+                RaftPeers.LIMIT,
+                () -> {
+                    Rest.Answer answer = peer.get(path);
+                    return answer.body().contains(text) ? "" : answer.toString();
+                },
+                peer::log);
+    }
+
+    @Test
+    void aMemberThatWasOffDoesNotAdmitARemovedPeerAndNoContentIsLost() throws Exception {
+        TestPeer a = withTheSecret("a").start();
+        TestPeer b = withTheSecret("b").start("--bootstrap", a.clusterAddress());
+        NodeContent content = NodeContent.add(a, "on every peer");
+        content.awaitOn(peers);
+        await(b, "/records/tables/members", a.id());
+        b.stop();
+        TestPeer c = withTheSecret("c").start("--bootstrap", a.clusterAddress());
+        content.awaitOn(List.of(c));
+        await(a, "/records/tables/members", c.id());
+        a.ctl("peers", "rm", c.id()).expectSuccess();
+        a.kill();
+        c.kill();
+
+        b.startWithoutWaiting();
+        c.start("--bootstrap", b.clusterAddress());
+        await(b.awaitReady(), "/health/cluster", "does not trust " + c.id());
+        assertThat(c.delete("/pins/" + content.cid()).status()).isEqualTo(200);
+        // This is reported when two pings of A are overdue. An admission would have come long before.
+        await(b, "/health/cluster", "peer-away");
+        a.start();
+        await(b, "/records/tables/distrusted-peers", c.id());
+
+        OnlyCopies kept = new OnlyCopies();
+        List.of(a, b).forEach(member -> kept.expect(member, content));
+        kept.assertPinnedAndKept();
+        a.ctl("peers", "trust", c.id()).expectSuccess();
+        NodeContent.add(a, "after peers trust").awaitOn(peers);
+    }
+
+    @Test
+    void aUsedInvitationDoesNotGiveARemovedRaftPeerTheRotatedSecret() throws Exception {
+        TestPeer a = peer("a");
+        a.service("init", "--consensus", "raft", "--ipfs", "embedded").expectSuccess();
+        a.configure(TestPeer::useRaft).start();
+        String invitation = a.ctl("peers", "invite").expectSuccess().strip();
+        TestPeer b = peer("b");
+        b.service("init", "--join", invitation).expectSuccess();
+        b.configure(TestPeer::useRaft).start();
+        a.ctl("peers", "rm", b.id()).expectSuccess();
+        b.awaitEnd();
+        TestPeer again = peer("again");
+        Files.copy(
+                b.folder().resolve("identity.json"),
+                Files.createDirectories(again.folder()).resolve("identity.json"));
+        assertThat(again.service("init", "--join", invitation).err()).contains("has joined since");
+
+        Keyrings.awaitReports(a, 1);
+        List.of("add", "switch", "remove").forEach(step -> a.ctl("secret", step).expectSuccess());
+
+        assertThat(again.service("init", "--join", invitation).err()).contains("secret was rotated");
+        assertThat(again.folder().resolve("service.json")).doesNotExist();
+    }
+}
