@@ -137,6 +137,8 @@ class MetricsTest {
             }
         }
         wanted.remove("pinion_problems"); // there is none
+        // The series of answered calls begins with the first call from another peer.
+        cluster.peer(0).ctl("peers", "ls").expectSuccess();
         Await.until(
                 "all series",
                 PATIENCE,
