@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
 import org.pinion.itests.testkit.NodePackages;
 import org.pinion.itests.testkit.Program;
@@ -28,6 +28,9 @@ import org.pinion.itests.testkit.Program;
 /** The public compliance suite of the pinning service API, from npm. It removes all pins of its token. */
 final class ComplianceSuite {
     private static final int CANNOT_BE_FETCHED = 69;
+
+    /** The suite limits its own rate, and takes a minute and a half on an idle machine. */
+    private static final Duration LIMIT = Duration.ofMinutes(6);
 
     private ComplianceSuite() {}
 
@@ -40,12 +43,11 @@ final class ComplianceSuite {
             Files.write(script, in.readAllBytes());
         }
 
-        Program.Result result = Program.run(
+        Program.Result result = Program.script(
+                LIMIT,
                 Map.of("KUBO_BINARY", kubo.toString(), "IPFS_TELEMETRY", "off"),
                 work,
-                InputStream.nullInputStream(),
-                List.of("bash", script.toString(), work.toString(), "http://127.0.0.1:" + port, token));
-
+                "bash '%s' '%s' http://127.0.0.1:%d '%s'".formatted(script, work, port, token));
         NodePackages.skipIf(
                 "the pinning service's compliance suite",
                 result.exitCode() == CANNOT_BE_FETCHED ? "npm cannot fetch it" : "");
