@@ -235,6 +235,8 @@ class TrashAndGcTest {
         Content lost = add("name=lost");
         unpin(emptied.cid());
         unpin(lost.cid());
+        assertThat(asked.ctl("trash", "restore", "--dry-run", "lost").expectSuccess())
+                .contains("from " + holder.name());
         assertThat(asked.ctl("trash", "empty", "emptied").expectSuccess())
                 .contains(holder.name() + ": removed 1 pin, 1 with a copy");
         assertThat(new String(cluster.rpc(holder, "pin/ls?type=recursive"), StandardCharsets.UTF_8))

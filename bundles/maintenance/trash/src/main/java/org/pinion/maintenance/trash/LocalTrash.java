@@ -174,6 +174,18 @@ final class LocalTrash implements UnpinRetention, PinsetListener {
         return store;
     }
 
+    /** As {@link #update()}, and also for those of these CIDs whose removal is readable but has not been notified yet. */
+    synchronized TrashStore update(List<Cid> asked) {
+        if (state.get() instanceof RemovedPins journal) {
+            for (Cid cid : asked) {
+                if (journal.removedPin(cid).isPresent() && !changes.offer(cid)) {
+                    changesMissed = true;
+                }
+            }
+        }
+        return update();
+    }
+
     /** Deletes a batch of removals that could not become entries, and returns their pins. */
     synchronized List<Pin> discardRemovals() {
         List<Pin> pins = new ArrayList<>();

@@ -99,7 +99,7 @@ final class TrashQueries {
     private TrashProtocol.Entries lookup(TrashProtocol.Lookup request) {
         long now = request.now();
         long offset = now - clock.millis();
-        TrashStore store = trash.update();
+        TrashStore store = trash.update(request.cids());
         List<TrashProtocol.Entry> entries = new ArrayList<>();
         long bytes = 0;
         int done = 0;

@@ -91,6 +91,18 @@ class ClusterTrashTest implements PeerQueries, PeerNames {
         assertThat(cluster.silentPeers()).containsExactly(name(DEAD));
     }
 
+    /** The CRDT notifies listeners of a merged unpin only after the next fsync. */
+    @Test
+    void aHolderReportsItsCopyBeforeItIsNotifiedOfTheUnpin() {
+        Pin pin = everywhere(1);
+        second.pin(pin);
+        second.write(batch -> second.state.remove(batch, pin.cid()));
+
+        assertThat(cluster().lookup(List.of(pin.cid())).values())
+                .singleElement()
+                .satisfies(found -> assertThat(found.holders()).hasSize(1));
+    }
+
     @Test
     void neitherAWrongClockNorALatePeerMakesAnOldUnpinRecent() {
         second.world.executors.setClock(Duration.ofDays(-2));
