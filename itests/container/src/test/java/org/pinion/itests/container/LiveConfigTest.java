@@ -261,7 +261,7 @@ class LiveConfigTest {
     }
 
     @Test
-    void logLevelsChangeAtOnceAndNoLineIsLost() throws Exception {
+    void logLevelsChangeAtOnceAndTheLinesOfShellCommandsGoToTheLog() throws Exception {
         done("log:set DEBUG org.pinion.cluster");
         assertThat(done("log:get org.pinion.cluster")).contains("DEBUG");
         untilLogged("pinning " + pinUntilDebugLinesAre(true));
@@ -277,17 +277,28 @@ class LiveConfigTest {
         until("the log tells of the reload", () -> reloads() > before ? "" : peer.log());
     }
 
-    /** Karaf applies a level on another thread, just after {@code log:set} has returned. Returns the CID of the last pin. */
+    /**
+     * Karaf applies a level on another thread, just after {@code log:set} has returned, and Pax Logging drops the lines of that moment. So
+     * two pins in a row have to show the level. Returns the CID of the last one.
+     */
     private static String pinUntilDebugLinesAre(boolean logged) {
         List<String> cids = new ArrayList<>();
         until("debug lines are " + (logged ? "on" : "off"), () -> {
             String cid = pinned("debug " + logged + " " + cids.size());
             cids.add(cid);
-            assertThat(ask("/allocations/" + cid)).contains(cid);
-            untilLogged("GET /allocations/" + cid);
-            return peer.log().contains("pinning " + cid) == logged ? "" : "not for " + cid;
+            until("a request after the pin is logged", () -> {
+                assertThat(ask("/allocations/" + cid)).contains(cid);
+                return peer.log().contains("GET /allocations/" + cid) ? "" : "not yet";
+            });
+            String log = peer.log();
+            List<String> lastTwo = cids.subList(Math.max(0, cids.size() - 2), cids.size());
+            return lastTwo.size() == 2 && lastTwo.stream().allMatch(one -> log.contains("pinning " + one) == logged)
+                    ? ""
+                    : "not for " + lastTwo;
         });
-        return cids.get(cids.size() - 1);
+        String last = cids.get(cids.size() - 1);
+        untilLogged("GET /allocations/" + last);
+        return last;
     }
 
     private static long reloads() {
