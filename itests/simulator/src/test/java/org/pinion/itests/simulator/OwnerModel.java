@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -241,13 +240,6 @@ final class OwnerModel {
                 subject.stored.clear();
             }
         });
-    }
-
-    /** The content of which the cluster must not lose the last copy. */
-    Set<Cid> stored() {
-        return subjects.keySet().stream()
-                .filter(cid -> !subjects.get(cid).stored.isEmpty())
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Whether all members know the effect of all commands. */
