@@ -90,9 +90,7 @@ class FollowTest {
                     folder.resolve("followed").resolve(CLUSTER).resolve("local.json"),
                     "{\"ipfs_connector\": {\"embedded\": {\"listen_multiaddresses\": [\"/ip4/127.0.0.1/tcp/0\"]}}}");
             try (ForeignProcess running = run()) {
-                // not by "list", which would ask for the configuration itself before the first start has
-                Path socket = folder.resolve("followed").resolve(CLUSTER).resolve("api-socket");
-                Await.until("the API is there", LIMIT, () -> Files.exists(socket) ? "" : "no socket", running::log);
+                Path socket = awaitApi(running);
                 assertThat(fetched).as("one start asks once").hasValue(1);
                 awaitListed("pinned               " + cid + " picture", running);
                 assertThat(follow(CLUSTER).expectSuccess())
@@ -114,8 +112,10 @@ class FollowTest {
 
             server.stop(0);
             peer.stop();
+            assertThat(socket()).doesNotExist();
             assertThat(follow(CLUSTER, "list").expectSuccess()).isEqualTo("offline              " + cid + " picture\n");
             try (ForeignProcess running = run()) {
+                awaitApi(running);
                 awaitListed("pinned               " + cid + " picture", running);
                 assertThat(follow(CLUSTER).expectSuccess()).contains("failed retrieving configuration source (" + url);
                 assertThat(follow(CLUSTER, "leave").err()).contains("someone else has the lock");
@@ -126,6 +126,16 @@ class FollowTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    /** An earlier "list" would read the configuration and the store itself, and the start would find the folder locked. */
+    private Path awaitApi(ForeignProcess running) {
+        Await.until("the API is there", LIMIT, () -> Files.exists(socket()) ? "" : "no socket", running::log);
+        return socket();
+    }
+
+    private Path socket() {
+        return folder.resolve("followed").resolve(CLUSTER).resolve("api-socket");
     }
 
     private void assertOnlyTheVolunteerCollectsGarbage(TestPeer owner, Path socket, ForeignProcess running)
