@@ -31,8 +31,10 @@ import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.GuardMemory;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.TableView;
 
@@ -45,8 +47,10 @@ final class ClusterRules {
     static final int MAX_RULES = 50_000;
 
     /** Every value can be decoded. A rule that cannot be parsed stays, and is reported as a mistake. */
-    private static final Table<DenylistRule> TABLE =
-            Table.of("denylist", RowCodec.text(ClusterRules::encode, (key, line) -> decode(line)));
+    private static final Table<DenylistRule> TABLE = Table.of(
+                    "denylist", RowCodec.text(ClusterRules::encode, (key, line) -> decode(line)))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true))
+            .enforcedBy(GuardMemory.DENYLIST);
 
     private final TableRows<DenylistRule> rows;
     private final TableView<DenylistRule> view;

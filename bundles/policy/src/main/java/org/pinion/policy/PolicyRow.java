@@ -27,6 +27,7 @@ import org.pinion.spi.config.PolicyEntry;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 
 /**
  * The stored form of a {@link PolicyEntry}.
@@ -35,8 +36,10 @@ import org.pinion.toolkit.table.Table;
  */
 record PolicyRow(String section, Map<String, String> values, Map<String, String> sealed) {
     static final PolicyRow UNREADABLE = new PolicyRow("", Map.of(), Map.of());
-    static final Table<PolicyRow> TABLE =
-            Table.of(ClusterPolicy.TABLE, RowCodec.json(PolicyRow.class)).unreadableAs(key -> UNREADABLE);
+    /** It uses the reserve, because a shorter retention frees space. */
+    static final Table<PolicyRow> TABLE = Table.of(ClusterPolicy.TABLE, RowCodec.json(PolicyRow.class))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.REPLACE, true))
+            .unreadableAs(key -> UNREADABLE);
 
     /** Needs the sealer only if the entry has secrets. */
     static PolicyRow seal(PolicyEntry entry, Part<Sealer> sealer) {

@@ -24,8 +24,8 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -47,9 +47,6 @@ final class RecordImport {
     private static final int WRITES_IN_FLIGHT = 128;
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
-    /** These can close the APIs, so they are written last: an import that fails earlier can be repeated by the same caller. */
-    private static final Set<String> CLOSING_TABLES = Set.of("tokens", ApiAuthentication.TABLE, ClusterPolicy.TABLE);
-
     private RecordImport() {}
 
     /** Blocks until all records are written. The text waits in a temporary file that only this user can read. */
@@ -69,8 +66,15 @@ final class RecordImport {
             try (InputStream in = Files.newInputStream(spool)) {
                 plan = recovery.apply(new JsonRecordText().read(in));
             }
-            ImportedRecords result = restore(records, spool, plan, rules, dryRun);
-            return result.withWarning(Stream.concat(Stream.of(plan.warning()), missingRules(result, rules))
+            TablePolicies policies = new TablePolicies(table -> records.get(TablePolicies.TABLE, table));
+            // This pass also finds an invalid line before anything is written.
+            read(spool, line -> policies.learn(line.table(), line.key(), line.value()));
+            Map<List<String>, ClusterRecord> overrides = overrides(spool, rules);
+            if (!dryRun) {
+                plan.store().run();
+            }
+            ImportedRecords result = restore(records, spool, policies, overrides, dryRun);
+            return result.withWarning(Stream.concat(Stream.of(plan.warning()), missingRules(result, policies, rules))
                     .filter(warning -> !warning.isEmpty())
                     .collect(Collectors.joining("; ")));
         } finally {
@@ -78,11 +82,12 @@ final class RecordImport {
         }
     }
 
-    private static Stream<String> missingRules(ImportedRecords result, List<RestoreRule> rules) {
+    private static Stream<String> missingRules(
+            ImportedRecords result, TablePolicies policies, List<RestoreRule> rules) {
         return Stream.ofNullable(result.tables())
                 .flatMap(List::stream)
                 .map(ImportedRecords.ImportedTable::table)
-                .filter(table -> RestoreRule.TABLES.contains(table)
+                .filter(table -> policies.isRestoredByItsBundle(table)
                         && rules.stream().noneMatch(rule -> rule.table().equals(table)))
                 .map(
                         table -> "what was removed from \"" + table
@@ -90,41 +95,50 @@ final class RecordImport {
     }
 
     private static ImportedRecords restore(
-            ClusterRecords records, Path file, SecretRecovery.Plan plan, List<RestoreRule> rules, boolean dryRun)
+            ClusterRecords records,
+            Path file,
+            TablePolicies policies,
+            Map<List<String>, ClusterRecord> overrides,
+            boolean dryRun)
             throws IOException {
-        TablePolicies policies = new TablePolicies(table -> records.get(TablePolicies.TABLE, table));
-        // This pass also finds an invalid line before anything is written.
-        read(file, line -> policies.learn(line.table(), line.key(), line.value()));
-        Map<List<String>, ClusterRecord> overrides = overrides(file, rules);
-        if (!dryRun) {
-            plan.store().run();
-        }
         TableRestore restore = new TableRestore(policies);
         Deque<CompletionStage<Void>> inFlight = new ArrayDeque<>();
-        for (boolean closing : List.of(false, true)) {
-            read(file, line -> {
-                if (CLOSING_TABLES.contains(line.table()) == closing
-                        && !overrides.containsKey(List.of(line.table(), line.key()))
-                        && restore.admit(
-                                line, records.get(line.table(), line.key()).orElse(null))
-                        && !dryRun) {
-                    inFlight.add(records.put(line.table(), line.key(), line.value()));
-                }
-                if (inFlight.size() == WRITES_IN_FLIGHT) {
-                    await(inFlight.remove());
-                }
-            });
-            inFlight.forEach(RecordImport::await);
-            inFlight.clear();
-            for (ClusterRecord row : closing ? List.<ClusterRecord>of() : overrides.values()) {
-                if (restore.admitOverride(
-                                row, records.get(row.table(), row.key()).orElse(null))
-                        && !dryRun) {
-                    await(records.put(row.table(), row.key(), row.value()));
-                }
+        BiConsumer<ClusterRecord, Boolean> write = (row, isOverride) -> {
+            byte[] current = records.get(row.table(), row.key()).orElse(null);
+            if ((isOverride ? restore.admitOverride(row, current) : restore.admit(row, current)) && !dryRun) {
+                inFlight.add(records.put(row.table(), row.key(), row.value()));
             }
-        }
+            if (inFlight.size() == WRITES_IN_FLIGHT) {
+                await(inFlight.remove());
+            }
+        };
+        read(file, line -> {
+            if (!closesApis(policies, line.table()) && !overrides.containsKey(List.of(line.table(), line.key()))) {
+                write.accept(line, false);
+            }
+        });
+        awaitAll(inFlight);
+        overrides.values().forEach(row -> write.accept(row, true));
+        awaitAll(inFlight);
+        read(file, line -> {
+            if (closesApis(policies, line.table())) {
+                write.accept(line, false);
+            }
+        });
+        awaitAll(inFlight);
         return restore.result();
+    }
+
+    /** Such tables are written last, so that an import which fails earlier can be repeated by the same caller. */
+    private static boolean closesApis(TablePolicies policies, String table) {
+        return policies.holdsCredentials(table)
+                || table.equals(ApiAuthentication.TABLE)
+                || table.equals(ClusterPolicy.TABLE);
+    }
+
+    private static void awaitAll(Deque<CompletionStage<Void>> writes) {
+        writes.forEach(RecordImport::await);
+        writes.clear();
     }
 
     /** The rows by table and key. */

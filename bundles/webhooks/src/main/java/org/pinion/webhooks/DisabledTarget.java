@@ -16,6 +16,7 @@ package org.pinion.webhooks;
 import java.time.Instant;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 
 /**
  * The row that disables the target with its key as ID. It has a table of its own, because rewriting the target could undo a concurrent
@@ -24,6 +25,7 @@ import org.pinion.toolkit.table.Table;
 record DisabledTarget(Instant since) {
     /** A lost row costs one request, which the receiver answers with 410 again. */
     static final Table<DisabledTarget> TABLE = Table.of("webhooks-disabled", RowCodec.json(DisabledTarget.class))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, false))
             .unreadableAs(id -> new DisabledTarget(Instant.EPOCH));
 
     static String explain(WebhookTarget target) {

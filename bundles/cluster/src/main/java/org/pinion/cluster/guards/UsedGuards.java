@@ -32,9 +32,8 @@ import org.pinion.toolkit.internal.GuardMemory;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.table.RowCodec;
-import org.pinion.toolkit.table.Table;
-import org.pinion.toolkit.table.TableRows;
+import org.pinion.toolkit.table.DeclaredTables;
+import org.pinion.toolkit.table.TablePolicies;
 
 /** Follows the use of the guards, and keeps it in the peer's folder. Thread-safe; only {@link #save} blocks. */
 final class UsedGuards implements GuardMemory {
@@ -57,25 +56,22 @@ final class UsedGuards implements GuardMemory {
         });
         tracked = parts.all(Guard.class, this::guardsChanged);
         guardsChanged();
-        TableRows<String> rules = Table.of("denylist", RowCodec.<String>text(text -> text, (key, text) -> text))
-                .open(parts);
+        DeclaredTables<String> rules = new DeclaredTables<>(parts, TablePolicies::guardOf);
         Job notice = Job.define("guards.rules", JobScope.EVERY_PEER, parts, executors)
                 .needs(rules.storage())
                 .build(run -> {
-                    if (!rules.isEmpty()) {
-                        expectDenylist();
-                    }
+                    rules.inUse().forEach(this::expect);
                     return Next.IDLE;
                 });
-        rules.listen(key -> notice.wake());
+        rules.listen(notice::wake);
         notice.wake();
     }
 
     /** The cluster's rules bind a peer even if its bundle was stopped before the first one arrived. */
-    private synchronized void expectDenylist() {
-        if (!GuardMemory.isReady(running, DENYLIST)) {
+    private synchronized void expect(String guard) {
+        if (!GuardMemory.isReady(running, guard)) {
             Map<String, Set<Guard.Aspect>> next = new TreeMap<>(remembered);
-            next.putIfAbsent(DENYLIST, Set.of(Guard.Aspect.CONTENT));
+            next.putIfAbsent(guard, Set.of(Guard.Aspect.CONTENT));
             remember(next);
         }
     }

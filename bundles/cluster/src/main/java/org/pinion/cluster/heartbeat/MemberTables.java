@@ -24,6 +24,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.TrustTables;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /**
@@ -51,9 +52,11 @@ final class MemberTables {
     /** {@code changed} must not block. */
     MemberTables(Parts parts, Runnable changed) {
         members = Table.of("members", RowCodec.json(Row.class))
+                .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, true))
                 .unreadableAs(key -> new Row("", ""))
                 .open(parts);
         removals = Table.of("removed-members", RowCodec.json(Removal.class))
+                .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, true))
                 .unreadableAs(key -> new Removal(null, true))
                 .open(parts);
         trust = new TrustTables(parts);

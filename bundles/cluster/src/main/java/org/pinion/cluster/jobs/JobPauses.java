@@ -28,14 +28,16 @@ import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.TableView;
 
 /** Applies the pauses that operators have recorded for the whole cluster. Each has an end, so that none is forgotten. Any thread. */
 final class JobPauses {
     private static final int MAX_PAUSES = 1000;
-    private static final Table<Pause> TABLE =
-            Table.of("job-pauses", RowCodec.json(Pause.class)).skipUnreadable();
+    private static final Table<Pause> TABLE = Table.of("job-pauses", RowCodec.json(Pause.class))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, true))
+            .skipUnreadable();
 
     private final InstantSource clock;
     private final TableRows<Pause> rows;

@@ -14,6 +14,7 @@
 package org.pinion.cluster.joining;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.common.features.InstalledFeatures;
 import org.pinion.spi.access.ApiAuthentication;
@@ -24,8 +25,10 @@ import org.pinion.spi.part.Part;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.table.DeclaredTables;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /** Records that the cluster requires authentication, and closes this peer's APIs when the records say so. Any thread. */
@@ -37,15 +40,18 @@ final class AuthenticationRecordJob {
     private final Part<ApiAuthentication> server;
     private final TableRows<String> facts;
     private final TableRows<String> policy;
-    private final TableRows<String> tokens;
+    private final DeclaredTables<String> credentials;
     private final Job job;
 
     AuthenticationRecordJob(LocalPeer peer) {
         config = peer.part(ClusterConfig.class);
         server = peer.part(ApiAuthentication.class);
-        facts = Table.of(ApiAuthentication.TABLE, RowCodec.TEXT).open(peer.parts());
+        facts = Table.of(ApiAuthentication.TABLE, RowCodec.TEXT)
+                .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, true))
+                .open(peer.parts());
         policy = Table.of(ClusterPolicy.TABLE, RowCodec.TEXT).open(peer.parts());
-        tokens = Table.of("tokens", RowCodec.TEXT).open(peer.parts());
+        credentials = new DeclaredTables<>(
+                peer.parts(), (policies, table) -> Optional.of(table).filter(policies::holdsCredentials));
         job = peer.job("access.required", JobScope.EVERY_PEER)
                 .needs(config, server, facts.storage(), peer.part(Datastore.class))
                 .build(run -> step());
@@ -54,7 +60,7 @@ final class AuthenticationRecordJob {
     void start() {
         facts.listen(key -> job.retryNow());
         policy.listen(key -> job.retryNow());
-        tokens.listen(key -> job.retryNow());
+        credentials.listen(job::retryNow);
         server.listen(this::serverChanged);
         serverChanged();
         job.wake();
@@ -80,7 +86,8 @@ final class AuthenticationRecordJob {
 
     /** The bundle of the users closes the APIs at the first token. A peer without it must not stay open instead. */
     private boolean hasTokensThatNobodyChecks() {
-        return InstalledFeatures.lacks(getClass(), "pinion-access-users") && !tokens.isEmpty();
+        return InstalledFeatures.lacks(getClass(), "pinion-access-users")
+                && !credentials.inUse().isEmpty();
     }
 
     private Next step() {

@@ -13,8 +13,10 @@
  */
 package org.pinion.toolkit.table;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
@@ -32,17 +34,18 @@ public final class Table<R> {
     final String name;
     final RowCodec<R> codec;
     final @Nullable Function<String, Optional<R>> unreadable;
-    final @Nullable TablePolicy policy;
+    /** Null if the table has declared none. */
+    final @Nullable TableRules rules;
 
     private Table(
             String name,
             RowCodec<R> codec,
             @Nullable Function<String, Optional<R>> unreadable,
-            @Nullable TablePolicy policy) {
+            @Nullable TableRules rules) {
         this.name = name;
         this.codec = codec;
         this.unreadable = unreadable;
-        this.policy = policy;
+        this.rules = rules;
     }
 
     /**
@@ -57,17 +60,56 @@ public final class Table<R> {
 
     /** This table, in which an unreadable row counts as missing. Only for rows whose absence neither deletes nor allows anything. */
     public Table<R> skipUnreadable() {
-        return new Table<>(name, codec, key -> Optional.empty(), policy);
+        return new Table<>(name, codec, key -> Optional.empty(), rules);
     }
 
     /** This table, in which an unreadable row counts as the safe row that a function makes from its key. */
     public Table<R> unreadableAs(Function<String, R> substitute) {
-        return new Table<>(name, codec, substitute.andThen(Optional::of), policy);
+        return new Table<>(name, codec, substitute.andThen(Optional::of), rules);
     }
 
     /** This table with a policy for restores and full disks. It is recorded with the first write, so it also applies without this bundle. */
     public Table<R> withPolicy(TablePolicy declared) {
-        return new Table<>(name, codec, unreadable, declared);
+        return declare(known -> known.with(declared));
+    }
+
+    /** This table with another policy for the rows whose keys end with a text. The first exception that matches a row applies. */
+    public Table<R> withPolicyForKeys(String suffix, TablePolicy declared) {
+        return declare(known -> known.with(new TableRules.RowPolicy(true, suffix, declared)));
+    }
+
+    /** As {@link #withPolicyForKeys}, for the rows whose value is a text in UTF-8. */
+    public Table<R> withPolicyForValue(String value, TablePolicy declared) {
+        return declare(known -> known.with(new TableRules.RowPolicy(false, value, declared)));
+    }
+
+    /**
+     * This table, whose rows are the rules of a guard of content. Once it has a row, a peer that does not run the guard refuses what the guard
+     * would check.
+     *
+     * @param guard the guard's name, without blanks
+     */
+    public Table<R> enforcedBy(String guard) {
+        if (!guard.matches("\\S+")) {
+            throw new IllegalArgumentException(
+                    "the name of a guard must not be empty or have blanks: \"" + guard + "\"");
+        }
+        return declare(known -> known.withTrait(TableRules.GUARD + guard));
+    }
+
+    /** This table, whose first row makes the APIs require authentication, also on a peer without users. A restore writes it last. */
+    public Table<R> holdingCredentials() {
+        return declare(known -> known.withTrait(TableRules.CREDENTIALS));
+    }
+
+    /** This table, whose bundle takes part in a restore. A peer without the bundle says that its restore is incomplete. */
+    public Table<R> restoredByItsBundle() {
+        return declare(known -> known.withTrait(TableRules.RESTORED_BY_BUNDLE));
+    }
+
+    private Table<R> declare(UnaryOperator<TableRules> change) {
+        return new Table<>(
+                name, codec, unreadable, change.apply(Objects.requireNonNullElse(rules, TableRules.DEFAULT)));
     }
 
     /** The table's name. */

@@ -13,12 +13,9 @@
  */
 package org.pinion.toolkit.table;
 
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 
@@ -27,14 +24,16 @@ import org.pinion.common.BoundedMap;
  * thread, and may block on the disk.
  */
 public final class TablePolicies {
-    /** The table of the policies that third-party tables have declared. The key is a table's name, and the value {@code RESTORE[ reserve]}. */
+    /** The table of the rules that tables have declared. The key is a table's name, and the value begins with {@code RESTORE[ reserve]}. */
     public static final String TABLE = "table-policies";
 
-    private static final String RESERVE = "reserve";
+    /** A declaration must last as long as the withdrawals that it declares. */
+    private static final TablePolicy OF_DECLARATIONS = new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true);
+
     private static final int MAX_TABLES = 10_000;
 
     private final Function<String, Optional<byte[]>> stored;
-    private final Map<String, Optional<TablePolicy>> declared = new BoundedMap<>(MAX_TABLES, true);
+    private final Map<String, Optional<TableRules>> declared = new BoundedMap<>(MAX_TABLES, true);
 
     /** {@code stored} reads the value of a key in {@link #TABLE}. */
     public TablePolicies(Function<String, Optional<byte[]>> stored) {
@@ -44,32 +43,38 @@ public final class TablePolicies {
     /** Takes note of a row that is not stored yet, in case it declares the policy of a table that has none. */
     public void learn(String table, String key, byte @Nullable [] value) {
         if (value != null && table.equals(TABLE) && declaredFor(key).isEmpty()) {
-            declared.put(key, Optional.of(decode(value)));
+            declared.put(key, Optional.of(TableRules.decode(value)));
         }
     }
 
     /** The policy of a row. */
     public TablePolicy of(String table, String key, byte[] value) {
-        TablePolicy shipped = ShippedTables.policy(table, key, value);
-        return shipped == null ? declaredFor(table).orElse(TablePolicy.DEFAULT) : shipped;
+        return table.equals(TABLE) ? OF_DECLARATIONS : rules(table).of(key, value);
     }
 
-    private Optional<TablePolicy> declaredFor(String table) {
-        return declared.computeIfAbsent(table, name -> stored.apply(name).map(TablePolicies::decode));
+    /** Whether a table has declared {@link Table#holdingCredentials}. */
+    public boolean holdsCredentials(String table) {
+        return rules(table).traits().contains(TableRules.CREDENTIALS);
     }
 
-    static byte[] encode(TablePolicy policy) {
-        return (policy.restore().name() + (policy.usesReserve() ? " " + RESERVE : "")).getBytes(StandardCharsets.UTF_8);
+    /** Whether a table has declared {@link Table#restoredByItsBundle}. */
+    public boolean isRestoredByItsBundle(String table) {
+        return rules(table).traits().contains(TableRules.RESTORED_BY_BUNDLE);
     }
 
-    /** A rule that this release cannot read counts as the one that neither deletes nor overwrites a row. */
-    private static TablePolicy decode(byte[] value) {
-        List<String> words = List.of(new String(value, StandardCharsets.UTF_8).split(" ", -1));
-        return new TablePolicy(
-                Stream.of(TablePolicy.Restore.values())
-                        .filter(rule -> words.contains(rule.name()))
-                        .findFirst()
-                        .orElse(TablePolicy.Restore.WITHDRAWAL),
-                words.contains(RESERVE));
+    /** The guard that a table has declared with {@link Table#enforcedBy}. */
+    public Optional<String> guardOf(String table) {
+        return rules(table).traits().stream()
+                .filter(trait -> trait.startsWith(TableRules.GUARD))
+                .map(trait -> trait.substring(TableRules.GUARD.length()))
+                .findFirst();
+    }
+
+    private TableRules rules(String table) {
+        return declaredFor(table).orElse(ImpliedRules.ALL.getOrDefault(table, TableRules.DEFAULT));
+    }
+
+    private Optional<TableRules> declaredFor(String table) {
+        return declared.computeIfAbsent(table, name -> stored.apply(name).map(TableRules::decode));
     }
 }

@@ -145,15 +145,13 @@ public final class TableRows<R> {
     public CompletionStage<Void> putAsync(String key, R row) {
         byte[] value = table.codec.encode(row);
         return records.call(store -> {
-            TablePolicy policy = table.policy;
-            if (policy == null
-                    || store.equals(policyRecordedIn)
-                    || ShippedTables.policy(table.name, key, value) != null) {
+            TableRules rules = table.rules;
+            if (rules == null || store.equals(policyRecordedIn) || rules.equals(ImpliedRules.ALL.get(table.name))) {
                 return store.put(table.name, key, value);
             }
             // The consensus keeps the order of these two. If the row waited for the policy, later writes could overtake
             // it.
-            return store.put(TablePolicies.TABLE, table.name, TablePolicies.encode(policy))
+            return store.put(TablePolicies.TABLE, table.name, rules.encode())
                     .runAfterBoth(store.put(table.name, key, value), () -> policyRecordedIn = store);
         });
     }

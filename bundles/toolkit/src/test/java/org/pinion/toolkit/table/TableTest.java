@@ -16,9 +16,11 @@ package org.pinion.toolkit.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
@@ -71,6 +73,55 @@ class TableTest {
         services.put(ClusterRecords.class, new MemoryClusterRecords());
         assertThat(view.rows()).isEmpty();
         assertThat(changed).containsExactly("a", "b", "a", "b");
+    }
+
+    private TablePolicies storedPolicies() {
+        return new TablePolicies(table -> records.get(TablePolicies.TABLE, table));
+    }
+
+    @Test
+    void theRulesOfATableApplyWithoutItsBundle() {
+        TablePolicy passing = new TablePolicy(TablePolicy.Restore.SKIP, true);
+        TablePolicy missing = new TablePolicy(TablePolicy.Restore.ADD_MISSING, false);
+        Table.of("notes", RowCodec.TEXT)
+                .withPolicyForKeys(" draft: ü", passing)
+                .withPolicyForValue("50% off", missing)
+                .restoredByItsBundle()
+                .open(parts)
+                .put("a", "b");
+
+        TablePolicies policies = storedPolicies();
+        assertThat(policies.of("notes", "a draft: ü", new byte[0])).isEqualTo(passing);
+        assertThat(policies.of("notes", "a", "50% off".getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(missing);
+        assertThat(policies.of("notes", "a", new byte[0])).isEqualTo(TablePolicy.DEFAULT);
+        assertThat(policies.isRestoredByItsBundle("notes")).isTrue();
+        assertThat(policies.holdsCredentials("notes")).isFalse();
+    }
+
+    @Test
+    void aTableOfTheLastReleaseKeepsItsRulesUntilItDeclaresOthers() {
+        Table<String> revocations = Table.of("revocations", RowCodec.TEXT);
+        TablePolicy withdrawal = new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true);
+        revocations.withPolicy(withdrawal).open(parts).put("a", "");
+        assertThat(records.tables()).containsOnly("revocations");
+        assertThat(storedPolicies().of("revocations", "a", new byte[0])).isEqualTo(withdrawal);
+
+        revocations.withPolicy(withdrawal).enforcedBy("revoked").open(parts).put("b", "");
+        assertThat(storedPolicies().guardOf("revocations")).contains("revoked");
+    }
+
+    @Test
+    void theGuardOfATableIsInUseWhileItHasRows() {
+        DeclaredTables<String> guards = new DeclaredTables<>(parts, TablePolicies::guardOf);
+        List<Set<String>> seen = new ArrayList<>(List.of(guards.inUse()));
+        guards.listen(() -> seen.add(guards.inUse()));
+        TableRows<Count> rules = TABLE.enforcedBy("counter").open(parts);
+
+        rules.put("a", new Count(1));
+        assertThat(seen).last().isEqualTo(Set.of("counter"));
+        rules.delete("a");
+        assertThat(seen).last().isEqualTo(Set.of());
     }
 
     @Test

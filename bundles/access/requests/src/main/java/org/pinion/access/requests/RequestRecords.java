@@ -40,6 +40,7 @@ import org.pinion.spi.state.PinCodec;
 import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /**
@@ -65,8 +66,9 @@ final class RequestRecords {
     private static final HexFormat HEX = HexFormat.of();
 
     /** An unreadable end still ends its request, by its key, and is neither restored nor deleted. */
-    private static final Table<End> ENDS =
-            Table.of("request-ends", RowCodec.of(End::encode, End::decode)).skipUnreadable();
+    private static final Table<End> ENDS = Table.of("request-ends", RowCodec.of(End::encode, End::decode))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.REPLACE, true))
+            .skipUnreadable();
 
     private final TableRows<Request> requests;
     private final TableRows<End> ends;

@@ -25,6 +25,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /**
@@ -35,8 +36,9 @@ import org.pinion.toolkit.table.TableRows;
  * </pre>
  */
 final class UnpinRecords {
-    private static final Table<Row> TABLE =
-            Table.of("user-unpins", RowCodec.of(Row::encode, Row::decode)).skipUnreadable();
+    private static final Table<Row> TABLE = Table.of("user-unpins", RowCodec.of(Row::encode, Row::decode))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.REPLACE, true))
+            .skipUnreadable();
 
     private final TableRows<Row> rows;
 

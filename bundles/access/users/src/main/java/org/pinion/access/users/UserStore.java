@@ -25,6 +25,7 @@ import org.pinion.spi.access.Users;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /**
@@ -40,14 +41,17 @@ final class UserStore {
     private static final Table<Instant> USERS = times("users");
 
     /** By the token's ID. An unreadable one grants nothing. */
-    private static final Table<Token> TOKENS =
-            Table.of("tokens", RowCodec.of(Token::encode, Token::decode)).skipUnreadable();
+    private static final Table<Token> TOKENS = Table.of("tokens", RowCodec.of(Token::encode, Token::decode))
+            .holdingCredentials()
+            .skipUnreadable();
 
     /** By {@code token/ID} or {@code user/ACCOUNT}. Only the presence of a key counts. */
-    private static final Table<Instant> REVOCATIONS = times(Users.REVOCATIONS_TABLE);
+    private static final Table<Instant> REVOCATIONS =
+            times(Users.REVOCATIONS_TABLE).withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true));
 
     /** By the token's ID. */
-    private static final Table<Instant> LAST_USES = times("token-uses");
+    private static final Table<Instant> LAST_USES =
+            times("token-uses").withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false));
 
     private final TableRows<Instant> users;
     final TableRows<Token> tokens;

@@ -24,6 +24,7 @@ import org.pinion.spi.Metric;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /**
@@ -32,8 +33,9 @@ import org.pinion.toolkit.table.TableRows;
  * Thread-safe; all methods but {@link #update} return at once.
  */
 final class HistoryReaders {
-    private static final Table<byte[]> TABLE =
-            Table.of("history-readers", RowCodec.<byte[]>of(value -> value, (key, value) -> value));
+    private static final Table<byte[]> TABLE = Table.of(
+                    "history-readers", RowCodec.<byte[]>of(value -> value, (key, value) -> value))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false));
     private static final int MAX_PEERS = 4096;
 
     /** Keys of a ping that only releases with snapshots send. */

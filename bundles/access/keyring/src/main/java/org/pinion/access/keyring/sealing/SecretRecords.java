@@ -22,6 +22,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /** What the cluster records say about the sealing secrets: their wrapped copies, and which peer has which. Any thread; blocks. */
@@ -41,8 +42,10 @@ final class SecretRecords {
         this.secrets = secrets;
         this.clock = clock;
         wrapped = Table.of(RecoverySecrets.TABLE, RowCodec.<byte[]>of(value -> value, (key, value) -> value))
+                .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false))
                 .open(parts);
         holders = Table.of("sealing-holders", RowCodec.json(Held.class))
+                .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, false))
                 .skipUnreadable()
                 .open(parts);
     }

@@ -31,6 +31,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /**
@@ -38,8 +39,9 @@ import org.pinion.toolkit.table.TableRows;
  * the stop have separate keys, so that the controlling peer's progress never overwrites a concurrent command. Any thread; blocks.
  */
 public final class RebalanceRecords {
-    private static final Table<Map<String, Object>> TABLE =
-            Table.of("rebalance", RowCodec.text(RebalanceRecords::encode, (key, text) -> decode(text)));
+    private static final Table<Map<String, Object>> TABLE = Table.of(
+                    "rebalance", RowCodec.text(RebalanceRecords::encode, (key, text) -> decode(text)))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, false));
 
     private static final String REQUEST = "request";
     private static final String PROGRESS = "progress";

@@ -26,6 +26,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.TableView;
 
@@ -40,11 +41,14 @@ import org.pinion.toolkit.table.TableView;
  */
 public final class PeerStates {
     /** A peer whose row is unreadable stays active, so that none of its copies is dropped. */
+    /** A full peer must be able to start its own drain, and to pause what fills it. */
     private static final Table<Departure> DEPARTURES = Table.of(
                     "peer-states", RowCodec.text(Departure::encode, PeerStates::decode))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, true))
             .skipUnreadable();
 
-    private static final Table<String> NOTES = Table.of("repair", RowCodec.TEXT);
+    private static final Table<String> NOTES =
+            Table.of("repair", RowCodec.TEXT).withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, true));
 
     private static final String PAUSED = "paused";
     private static final String DRAIN = "drain/";

@@ -26,6 +26,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.TableView;
 
@@ -41,6 +42,10 @@ public final class NameStore {
     /** An unreadable row is like one that has not arrived: no pin is released without a row that says so. */
     static final Table<NameRow> TABLE = Table.of(
                     "names", RowCodec.<NameRow>of(row -> DagCbor.encode(row.row()), NameStore::decode))
+            // Without the head of an unfollow or a removal, saved versions that had ended would count again.
+            .withPolicyForKeys(" head -", new TablePolicy(TablePolicy.Restore.ADD_MISSING, true))
+            .withPolicyForKeys(" status -", new TablePolicy(TablePolicy.Restore.SKIP, false))
+            .restoredByItsBundle()
             .skipUnreadable();
 
     /** The most names and follows, including removed ones that still have records. */
