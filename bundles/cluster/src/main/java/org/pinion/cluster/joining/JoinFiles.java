@@ -23,10 +23,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.FounderFile;
 
 /** What a peer's folder says about its cluster while its datastore is empty. Any thread; blocks on the disk. */
 final class JoinFiles {
@@ -38,19 +38,8 @@ final class JoinFiles {
         folder = peer.part(PeerFolder.class);
     }
 
-    /** The file names an identity, so that it does not apply to a former member's that was copied in after {@code init}. */
-    boolean mayFound() throws IOException {
-        if (!Files.exists(founder())) {
-            return false;
-        }
-        String named = Files.readString(founder()).strip();
-        return named.isEmpty() || named.equals(self.toString());
-    }
-
-    void endFounding() throws IOException {
-        if (Files.deleteIfExists(founder())) {
-            DurableFiles.syncParent(founder());
-        }
+    FounderFile founder() {
+        return new FounderFile(folder.get().own(), self);
     }
 
     /** The other peers that the records trusted when this peer last had them. Damaged lines are skipped. */
@@ -77,10 +66,6 @@ final class JoinFiles {
             DurableFiles.createDirectories(folder.get().own());
             DurableFiles.replace(trustedPeers(), out -> out.write(text.getBytes(StandardCharsets.US_ASCII)));
         }
-    }
-
-    private Path founder() {
-        return folder.get().own().resolve(JoinSettings.FOUNDER_FILE);
     }
 
     private Path trustedPeers() {

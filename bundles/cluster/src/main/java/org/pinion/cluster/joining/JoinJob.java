@@ -28,7 +28,9 @@ import org.pinion.common.Backoff;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterPolicy;
+import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.JoinState;
+import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
@@ -131,9 +133,9 @@ final class JoinJob implements JoinState, ProblemSource {
 
     private Next step() throws IOException {
         if (joined.isDone()) {
-            return Next.IDLE;
+            return endFounding();
         }
-        boolean mayFound = files.mayFound();
+        boolean mayFound = files.founder().allowsFounding();
         if (mayFound) {
             adoption.firstStart();
         }
@@ -151,8 +153,18 @@ final class JoinJob implements JoinState, ProblemSource {
                         Datastore.Durability.SYNC);
             }
         }
-        files.endFounding();
+        Next next = endFounding();
         joined.complete(null);
+        return next;
+    }
+
+    /** Raft reads the permission until it has a leader. */
+    private Next endFounding() throws IOException {
+        Consensus running = peer.part(Consensus.class).now();
+        if (running == null || (running instanceof Quorum && running.leader().isEmpty())) {
+            return Next.after(POLL.after(1 + polls.incrementAndGet() / POLLS_PER_DELAY));
+        }
+        files.founder().delete();
         return Next.IDLE;
     }
 

@@ -82,6 +82,7 @@ import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,6 +115,7 @@ public final class RaftConsensus extends StoredRecords
     private final Executors executors;
     private final RaftSettings settings;
     private final Path folder;
+    private final FounderFile founder;
     private final BootstrapJoin bootstrap;
     private final StartFailures failures;
     private final Lane lane;
@@ -165,6 +167,7 @@ public final class RaftConsensus extends StoredRecords
         this.executors = executors;
         this.settings = settings;
         folder = settings.dataFolder().isEmpty() ? peerFolder.resolve("raft") : Path.of(settings.dataFolder());
+        founder = new FounderFile(peerFolder.resolve("pinion"), self);
         newStore = Boolean.parseBoolean(context.getProperty("pinion.new.store"));
         bootstrap = new BootstrapJoin(host, self);
         failures = new StartFailures(folder, executors.clock());
@@ -232,7 +235,7 @@ public final class RaftConsensus extends StoredRecords
             }
             RaftNode started = new RaftNode(
                     new RaftNode.Context(
-                            self, new RaftTransport(host, executors), executors, () -> listeners, recordFeed),
+                            self, new RaftTransport(host, executors), executors, () -> listeners, recordFeed, founder),
                     settings,
                     now,
                     data,

@@ -60,6 +60,7 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.observations.Figure;
+import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,13 +107,15 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
      * @param executors provides its threads
      * @param listeners supplies the current listeners for changes of the pin set
      * @param recordFeed reports changes of the records
+     * @param founder allows a majority without a log to found a cluster
      */
     record Context(
             PeerId self,
             RaftTransport transport,
             Executors executors,
             Supplier<List<PinsetListener>> listeners,
-            RecordFeed recordFeed) {}
+            RecordFeed recordFeed,
+            FounderFile founder) {}
 
     /** Starts the engine. */
     RaftNode(Context context, RaftSettings settings, PinStorage storage, DataFolder folder, boolean join)
@@ -131,7 +134,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                     : folder.open(storage, List.copyOf(founders), this, context.recordFeed());
             records = new RecordStorage(storage, context.recordFeed());
             recordGate = new RecordGate(self, transport, storage, records, executors);
-            votes = new VoteGate(self, transport, storage, lane);
+            votes = new VoteGate(self, transport, storage, lane, context.founder());
             rpc = new Libp2pRaftRpc(transport, settings.networkTimeout(), votes::isAbstaining);
             machine = new PinStateMachine(storage, records, start.founders().size(), this);
             engine = RatisEngine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.spi.config.JoinSettings;
 
 /** Elections with members that start from {@code init_peerset} without a log. */
 class EmptyMemberTest {
@@ -99,7 +100,25 @@ class EmptyMemberTest {
     }
 
     @Test
-    void aQuorumFoundsTheClusterAndALateFounderCatchesUp() {
+    void anEmptyMajorityWaitsForTheAbsentSurvivor() throws IOException {
+        pin(start("a", "b", "c").get(0), 1);
+        cluster.close();
+        lose("b");
+        lose("c");
+
+        cluster.startWithoutWaiting("b");
+        TestPeer empty = cluster.startWithoutWaiting("c");
+        awaitElection(empty);
+
+        assertThat(empty.consensus().leader()).isEmpty();
+    }
+
+    @Test
+    void aQuorumFoundsTheClusterIfItIsAllowedToAndALateFounderCatchesUp() throws IOException {
+        for (String name : List.of("a", "b")) {
+            Files.createFile(Files.createDirectories(folder.resolve(name).resolve("pinion"))
+                    .resolve(JoinSettings.FOUNDER_FILE));
+        }
         pin(start("a", "b").get(0), 1);
 
         assertThat(cluster.start("c").pins().contains(cid(1))).isTrue();

@@ -86,7 +86,8 @@ final class RaftHealth {
     static String leaderRequirement(List<?> members, boolean abstaining) {
         if (abstaining) {
             return "more of " + members + " run and can reach each other; this peer started without a log,"
-                    + " so in an existing cluster it does not count towards the majority until it has caught up";
+                    + " so in an existing cluster it does not count towards the majority until it has caught up."
+                    + " If the cluster is new and some members are to come later, create the empty file pinion/founder in the folders of the others";
         }
         return members.isEmpty()
                 ? "a cluster that has one adds this peer, see --bootstrap"

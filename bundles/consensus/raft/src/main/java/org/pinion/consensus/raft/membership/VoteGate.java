@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.raft.membership;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,13 +34,15 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.Lane;
+import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a member that started from {@code init_peerset} without a log out of elections. It may have lost entries that it once
  * acknowledged, and its vote could elect a leader that lacks them. It abstains, also across restarts, until the cluster turns out
- * to be new or it has caught up with a leader. Thread-safe.
+ * to be new or it has caught up with a leader. An empty majority may have lost what the absent members still have, so it founds a cluster
+ * only with the permission of the {@link FounderFile}. Thread-safe.
  *
  * <p>Ratis discounts only the vote of a log that is entirely empty, and only for a candidate that knows of a commit.
  */
@@ -52,6 +55,7 @@ public final class VoteGate {
     private final RaftTransport transport;
     private final PinStorage storage;
     private final Lane lane;
+    private final FounderFile founder;
 
     /** The last response of each other member. All of them are newer than whatever this peer has lost. */
     private final Map<PeerId, MemberStatus> others = new ConcurrentHashMap<>();
@@ -61,7 +65,8 @@ public final class VoteGate {
     /** The first status of the current leader; later ones would be a moving target. Confined to the lane. */
     private @Nullable MemberStatus target;
 
-    public VoteGate(PeerId self, RaftTransport transport, PinStorage storage, Lane lane) {
+    public VoteGate(PeerId self, RaftTransport transport, PinStorage storage, Lane lane, FounderFile founder) {
+        this.founder = founder;
         this.self = self;
         this.transport = transport;
         this.storage = storage;
@@ -106,14 +111,26 @@ public final class VoteGate {
                 .thenAccept(response -> others.put(member, MemberStatus.decode(response)));
     }
 
-    /** A quorum has responded, and no member has an entry. Before the first term, an index stands for an imported pin set. */
+    /** Enough members have responded, and none has an entry. Before the first term, an index stands for an imported pin set. */
     private boolean isNewCluster(MemberStatus own) {
         List<MemberStatus> responses = own.members().stream()
                 .map(member -> member.equals(self) ? own : others.get(member))
                 .filter(status -> status != null && status.members().contains(self))
                 .toList();
         return responses.size() > own.members().size() / 2
-                && responses.stream().noneMatch(status -> status.term() > 0 && status.last() >= 0);
+                && responses.stream().noneMatch(status -> status.term() > 0 && status.last() >= 0)
+                && (responses.size() == own.members().size() || mayFound());
+    }
+
+    private boolean mayFound() {
+        try {
+            return founder.allowsFounding();
+        } catch (IOException e) {
+            LOG.debug(
+                    "this peer waits for all members, because it cannot read whether it may found a cluster: {}",
+                    e.toString());
+            return false;
+        }
     }
 
     /** The leader's commit index would not do, because it may still count a lost acknowledgement of a later entry. */
