@@ -55,6 +55,11 @@ public final class SecretCalls {
         return calls.request("POST", "/secret/recovery").one(RecoverySecret.class);
     }
 
+    /** Replaces the recovery secret, and returns the new one. Every member has to be online. Earlier backups need the former secret. */
+    public RecoverySecret rotateRecovery() {
+        return calls.request("POST", "/secret/recovery/rotate").one(RecoverySecret.class);
+    }
+
     private CommandResult step(String route, PeerId[] excluded) {
         DocumentRequest request = calls.request("POST", route);
         return (excluded.length == 0 ? request : request.with("exclude", List.of(excluded))).one(CommandResult.class);

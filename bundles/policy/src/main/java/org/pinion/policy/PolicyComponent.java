@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.config.PolicySettings;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -45,6 +46,7 @@ public final class PolicyComponent {
         PolicyConfirmation confirmation = new PolicyConfirmation(parts, table, sync);
         parts.provide(ProblemSource.class, sync);
         parts.provide(ClusterPolicy.class, sync);
+        parts.provide(SealedValues.class, sync);
         parts.provide(
                 EndpointProvider.class,
                 new PolicyEndpoints(

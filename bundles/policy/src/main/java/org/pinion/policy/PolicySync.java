@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.pinion.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.config.ClusterPolicy;
@@ -47,7 +48,7 @@ import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** Keeps this peer's settings in line with the table, and reports what it cannot apply. Thread-safe: the work runs on one lane. */
-final class PolicySync implements ClusterPolicy, ProblemSource {
+final class PolicySync implements ClusterPolicy, ProblemSource, SealedValues {
     private static final int MAX_ROWS = 4096;
     private static final int MAX_QUEUED = 64;
     private static final Duration RETRY = Duration.ofMinutes(1);
@@ -109,6 +110,22 @@ final class PolicySync implements ClusterPolicy, ProblemSource {
             Stream<String> leftOver = settings.get().entries().keySet().stream().filter(name -> !seen.contains(name));
             return Stream.concat(failures.keySet().stream(), leftOver)
                     .noneMatch(name -> (name + ".").startsWith(section + "."));
+        });
+    }
+
+    @Override
+    public int reseal() {
+        return exclusively(() -> {
+            int left = 0;
+            for (Map.Entry<String, PolicyRow> row : rows().entrySet()) {
+                PolicyEntry entry = row.getValue().open(sealer);
+                if (!row.getValue().secretsMissingIn(entry).isEmpty()) {
+                    left++;
+                } else if (!entry.secrets().isEmpty()) {
+                    table.put(row.getKey(), PolicyRow.seal(entry, sealer));
+                }
+            }
+            return left;
         });
     }
 

@@ -43,8 +43,11 @@ public interface Keyring {
     /** Decrypts a result of {@link #sealWithEach}; empty if this peer has none of its secrets, or if it is damaged. */
     Optional<byte[]> openAny(Map<String, byte[]> sealed, byte[] context);
 
-    /** Whether the secrets of a value lack the configured one, or include none that the recovery secret opens. */
+    /** Whether the secrets of a value lack the configured one, include none that the recovery secret opens, or include a rotated one. */
     boolean needsResealing(Set<String> ids);
+
+    /** The IDs of this peer's secrets that a rotation has replaced. They still open values, but must not be left on any. */
+    Set<String> rotatedIds();
 
     /** Exchanges secrets with the live members now; blocks for a few seconds at most. */
     void exchange();

@@ -62,7 +62,7 @@ class CommandConventionTest {
             Map.entry("rebalance", "wait"),
             Map.entry("records", "tables"),
             Map.entry("scrub", "copies damage"),
-            Map.entry("secrets", "switch recovery"),
+            Map.entry("secrets", "switch recovery rotate-recovery"),
             Map.entry("state", "compact"),
             Map.entry("trash", "restore empty"),
             Map.entry("usage", "total by"),

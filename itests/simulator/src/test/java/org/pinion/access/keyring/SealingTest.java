@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.common.RecoverySecrets;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.flow.Cursor;
@@ -138,6 +141,80 @@ class SealingTest {
             assertThat(restore(backup, secret)).isEmpty();
             assertThat(values).allMatch(value -> opens(1, value));
         }
+    }
+
+    private String rotate(int peer) {
+        return cluster.peer(peer)
+                .operator()
+                .column("secret", "SecretRecoveryRotate")
+                .get(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(SimulatedCluster.Mode.class)
+    void afterARotationOnlyTheNewRecoverySecretOpensNewValuesInABackup(SimulatedCluster.Mode mode) {
+        start(mode, 3);
+        byte[] earlier = seal(0);
+        String former = recovery(0, "secret");
+        String rotated = rotate(1);
+        byte[] later = seal(2);
+        assertThat(recovery(0, "secret")).isEqualTo(rotated).isNotEqualTo(former);
+        List<ClusterRecord> backup = backUp();
+
+        start(mode, 1);
+        assertThat(restore(backup, former)).contains("cannot open 1 sealing secret");
+        assertThat(opens(0, later)).isFalse();
+
+        start(mode, 1);
+        assertThat(restore(backup, rotated)).isEmpty();
+        assertThat(List.of(earlier, later)).allMatch(value -> opens(0, value));
+    }
+
+    @Test
+    void aPeerWithBothSecretsAndNoRecordsDoesNotRevealTheNewOneToTheFormer() throws IOException {
+        start(SimulatedCluster.Mode.CRDT, 1);
+        String former = recovery(0, "secret");
+        String rotated = rotate(0);
+        start(SimulatedCluster.Mode.CRDT, 1);
+        Files.writeString(
+                Files.createDirectories(cluster.peer(0).folder().resolve("pinion"))
+                        .resolve("name-secrets"),
+                former + "\n" + rotated);
+        cluster.peer(0).start();
+        List<ClusterRecord> backup = backUp();
+
+        start(SimulatedCluster.Mode.CRDT, 1);
+        assertThat(restore(backup, former)).contains("cannot open 1 sealing secret");
+    }
+
+    @Test
+    void aRotationLeavesNoNameKeyThatTheFormerSecretOpens() {
+        start(SimulatedCluster.Mode.CRDT, 2);
+        cluster.peer(0).operator().lines("NamePublish", "name=site", "cid=" + TrackerFakes.cid(1));
+        String formerId = cluster.peer(0).get(Keyring.class).ids().iterator().next();
+        assertThat(names()).contains(formerId);
+
+        rotate(0);
+
+        assertThat(names()).doesNotContain(formerId);
+        cluster.peer(1).operator().lines("NamePublish", "name=site", "cid=" + TrackerFakes.cid(2));
+    }
+
+    private String names() {
+        return SimulatedCluster.drain(cluster.peer(0).get(ClusterRecords.class).scan("names", "")).stream()
+                .map(row -> new String(row.value(), StandardCharsets.ISO_8859_1))
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void aRotationWaitsForAMemberThatIsOffline() {
+        start(SimulatedCluster.Mode.CRDT, 2);
+        String secret = recovery(0, "secret");
+        cluster.peer(1).kill();
+        cluster.run(A_WHILE);
+
+        assertThatThrownBy(() -> rotate(0)).hasMessageContainingAll("not rotated", "peer1");
+        assertThat(recovery(0, "secret")).isEqualTo(secret);
     }
 
     @Test

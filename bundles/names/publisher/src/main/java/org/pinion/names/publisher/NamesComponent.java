@@ -46,6 +46,7 @@ import org.pinion.names.publisher.store.NameStore;
 import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.names.publisher.store.VersionIndex;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.datastore.Datastore;
@@ -141,6 +142,10 @@ public final class NamesComponent {
                 ProblemSource.class,
                 () -> jobs.ifBuilt().map(NameJobs::problems).orElse(List.of()));
         parts.provide(RestoreRule.class, new NameRestore(store));
+        parts.provide(SealedValues.class, () -> {
+            store.readAll();
+            return store.all().stream().mapToInt(signer::reseal).sum();
+        });
         signer.answer();
         peers.answer(() -> jobs.ifBuilt().map(NameJobs::isWorking).orElseGet(follower::isEligible));
         parts.provide(EndpointProvider.class, new Dormant<>(() -> endpoints(self, publisher))::get);

@@ -31,6 +31,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.keyring.RecoverySecret;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -77,7 +78,7 @@ final class ClusterKeyring implements Sealer, Keyring {
             exchange();
         }
         records.write();
-        return records.read().oldest(secrets.stored());
+        return records.read().recoverySecret(secrets.stored());
     }
 
     @Override
@@ -128,7 +129,16 @@ final class ClusterKeyring implements Sealer, Keyring {
     @Override
     public boolean needsResealing(Set<String> ids) {
         return secrets.configured().filter(secret -> !ids.contains(secret.id())).isPresent()
-                || Collections.disjoint(ids, SealingSecret.ids(secrets.stored()));
+                || Collections.disjoint(ids, SealingSecret.ids(secrets.stored()))
+                || !Collections.disjoint(ids, rotatedIds());
+    }
+
+    @Override
+    public Set<String> rotatedIds() {
+        List<SealingSecret> stored = secrets.stored();
+        int latest = stored.stream().mapToInt(SealingSecret::generation).max().orElse(0);
+        return SealingSecret.ids(
+                stored.stream().filter(secret -> secret.generation() < latest).toList());
     }
 
     @Override
@@ -166,6 +176,37 @@ final class ClusterKeyring implements Sealer, Keyring {
                         members.get().name(peer) + " has a sealing secret that no other live member has, so the"
                                 + " names, webhooks and settings that it has sealed are lost without it; add the lines of its"
                                 + " pinion/name-secrets, or the recovery secret, to that file of another peer and restart that peer");
+    }
+
+    /** Replaces the recovery secret, and has the values sealed with the new one. */
+    RecoverySecret rotate(List<SealedValues> values) {
+        records.table().unwritable().ifPresent(reason -> {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "the recovery secret was not rotated: " + reason);
+        });
+        exchange();
+        List<PeerId> unready = exchange.unableToRotate();
+        if (!unready.isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "the recovery secret was not rotated, because "
+                            + unready.stream().map(members.get()::name).collect(Collectors.joining(", "))
+                            + " is offline or runs release 0.1.0 or earlier; start, upgrade or remove it first");
+        }
+        secrets.store(List.of(current().successor()));
+        records.write();
+        exchange();
+        int left = values.stream().mapToInt(SealedValues::reseal).sum();
+        RecoverySecret rotated = recoverySecret();
+        return new RecoverySecret(
+                rotated.secret(),
+                rotated.hint() + " Earlier backups need the former secret."
+                        + (left == 0
+                                ? ""
+                                : " Warning: " + ReportTexts.count(left, "value")
+                                        + " could not be sealed again; repeat the rotation later.")
+                        + (secrets.configured().isEmpty()
+                                ? ""
+                                : " Warning: names.publisher.secret opens the new secret too. If others know it, change it on all peers and rotate again."));
     }
 
     /** The recovery secret, with a warning if the records have secrets that it does not open. */

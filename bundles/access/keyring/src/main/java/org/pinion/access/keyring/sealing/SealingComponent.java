@@ -27,6 +27,7 @@ import org.pinion.common.Backoff;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.keyring.RecoverySecret;
+import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
@@ -62,6 +63,7 @@ public final class SealingComponent {
     private final SealingSecrets secrets;
     private final SecretRecords records;
     private final Supplier<ClusterKeyring> keyrings;
+    private final List<SealedValues> values;
     private final Job job;
     private final AtomicBoolean hasNewSecrets = new AtomicBoolean();
 
@@ -78,6 +80,7 @@ public final class SealingComponent {
             @Reference Executors executors) {
         parts = new Parts(context);
         PeerId self = peerSecrets.peerId();
+        values = parts.all(SealedValues.class, () -> {});
         secrets = new SealingSecrets(
                 folder.own(),
                 () -> peerSecrets
@@ -104,18 +107,30 @@ public final class SealingComponent {
     }
 
     static List<Declaration<SealingComponent>> declarations() {
-        return List.of(Endpoint.post(
-                        "SecretRecovery",
-                        "/secret/recovery",
-                        "Prints the secret that opens the sealed keys in the cluster's backups")
-                .tag("Cluster secret")
-                .sensitive()
-                .response(Documents.json(RecoverySecret.class))
-                .command(EndpointCommand.of("secrets recovery")
-                        .alias("secret recovery")
-                        .example("{}", "prints the secret; store it apart from the backups")
-                        .shownAs("{secret}"))
-                .jsonOf((self, call) -> self.keyrings.get().recoverySecret()));
+        return List.of(
+                Endpoint.post(
+                                "SecretRecovery",
+                                "/secret/recovery",
+                                "Prints the secret that opens the sealed keys in the cluster's backups")
+                        .tag("Cluster secret")
+                        .sensitive()
+                        .response(Documents.json(RecoverySecret.class))
+                        .command(EndpointCommand.of("secrets recovery")
+                                .alias("secret recovery")
+                                .example("{}", "prints the secret; store it apart from the backups")
+                                .shownAs("{secret}"))
+                        .jsonOf((self, call) -> self.keyrings.get().recoverySecret()),
+                Endpoint.post(
+                                "SecretRecoveryRotate",
+                                "/secret/recovery/rotate",
+                                "Replaces the recovery secret, so that the former one opens no later backup")
+                        .tag("Cluster secret")
+                        .sensitive()
+                        .response(Documents.json(RecoverySecret.class))
+                        .command(EndpointCommand.of("secrets rotate-recovery")
+                                .example("{}", "prints the new secret; keep the former one for earlier backups")
+                                .shownAs("{secret}"))
+                        .jsonOf((self, call) -> self.keyrings.get().rotate(List.copyOf(self.values))));
     }
 
     private void secretsAdded() {

@@ -14,6 +14,7 @@
 package org.pinion.access.keyring.sealing;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -28,13 +29,16 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.pinion.ipld.multiformats.Multihash;
 
-/** One key for AES-256-GCM. Immutable. */
+/** One key for AES-256-GCM. A secret from a rotation has 192 random bits, and ends with a marker and its generation. So every peer
+ * knows which secrets must not wrap it, however it got the secret and whatever records it has. Immutable. */
 final class SealingSecret {
     static final int ID_BYTES = 8;
 
     private static final int BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
+    private static final byte[] MARKER = "rotate".getBytes(StandardCharsets.US_ASCII);
+    private static final int MARKER_AT = BYTES - Short.BYTES - MARKER.length;
 
     private final byte[] bytes;
     private final String id;
@@ -46,6 +50,21 @@ final class SealingSecret {
 
     static SealingSecret generate() {
         return new SealingSecret(random(BYTES));
+    }
+
+    /** A new secret of the next generation. */
+    SealingSecret successor() {
+        return new SealingSecret(ByteBuffer.wrap(random(BYTES))
+                .put(MARKER_AT, MARKER)
+                .putShort(BYTES - Short.BYTES, (short) (generation() + 1))
+                .array());
+    }
+
+    /** The number of rotations before this secret. */
+    int generation() {
+        return Arrays.equals(bytes, MARKER_AT, MARKER_AT + MARKER.length, MARKER, 0, MARKER.length)
+                ? Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort(BYTES - Short.BYTES))
+                : 0;
     }
 
     /** Empty unless there are 32 bytes. */

@@ -43,6 +43,10 @@ final class SecretExchange {
     private static final Query<Inventory, Offer> OFFER =
             new Query<>("keyring.secrets", Inventory.class, Offer.class, TIMEOUT);
 
+    /** A peer that does not answer this would wrap a rotated secret with the former one. */
+    private static final Query<Query.Empty, Query.Empty> ROTATES =
+            new Query<>("keyring.rotates", Query.Empty.class, Query.Empty.class, TIMEOUT);
+
     /** Release 986b243 knows only these two queries. */
     private static final Query<Query.Empty, Status> STATUS =
             new Query<>("names.status", Query.Empty.class, Status.class, TIMEOUT);
@@ -89,6 +93,7 @@ final class SecretExchange {
 
     /** Answers the other peers from now on. */
     void answer() {
+        queries.answer(ROTATES, (caller, request) -> Query.EMPTY);
         queries.answer(
                 OFFER,
                 (caller, request) ->
@@ -174,6 +179,22 @@ final class SecretExchange {
     private static void note(Survey next, List<PeerOutcome<Status>> outcomes) {
         outcomes.forEach(outcome ->
                 outcome.response().ifPresent(status -> next.ids.put(outcome.peer(), Set.copyOf(status.secrets()))));
+    }
+
+    /** The members that get this peer's secrets and do not confirm that they support a rotation. Blocks for a few seconds at most. */
+    List<PeerId> unableToRotate() {
+        return queries
+                .askAll(
+                        others().stream()
+                                .filter(Keyring.Holder::receives)
+                                .map(Keyring.Holder::peer)
+                                .toList(),
+                        ROTATES,
+                        Query.EMPTY)
+                .stream()
+                .filter(outcome -> outcome.response().isEmpty())
+                .map(PeerOutcome::peer)
+                .toList();
     }
 
     /** See {@link Keyring#others}. */

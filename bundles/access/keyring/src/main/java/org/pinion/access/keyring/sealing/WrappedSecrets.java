@@ -34,9 +34,9 @@ import org.pinion.spi.flow.Cursor;
 
 /**
  * The rows from which one secret recovers all sealing secrets. The key {@code ID since MILLIS} lists a secret, and {@code ID under OTHER}
- * has it encrypted with another one. The oldest secret is the recovery secret. It wraps each of the others and is wrapped by each, so a
- * recovery secret stays valid when an older one turns up, as after a partition or a restore. Rows are only added, so concurrent writers
- * cannot undo each other's work. Immutable.
+ * has it encrypted with another one. The recovery secret is the oldest secret of the latest generation. It wraps each of the
+ * others. It is wrapped by those of its own generation, so that it stays valid when an older one turns up, as after a partition or a
+ * restore. Rows are only added, so concurrent writers cannot undo each other's work. Immutable.
  */
 final class WrappedSecrets {
     private static final int MAX_ROWS = 8192;
@@ -84,12 +84,13 @@ final class WrappedSecrets {
                 .toList();
     }
 
-    /** The oldest of at least one secret. */
-    SealingSecret oldest(List<SealingSecret> secrets) {
+    /** The recovery secret among at least one. */
+    SealingSecret recoverySecret(List<SealingSecret> secrets) {
         return Collections.min(
                 secrets,
-                Comparator.comparingLong(
-                                (SealingSecret secret) -> sinceMillis.getOrDefault(secret.id(), Long.MAX_VALUE))
+                Comparator.comparingInt(SealingSecret::generation)
+                        .reversed()
+                        .thenComparingLong(secret -> sinceMillis.getOrDefault(secret.id(), Long.MAX_VALUE))
                         .thenComparing(SealingSecret::id));
     }
 
@@ -99,11 +100,13 @@ final class WrappedSecrets {
         if (stored.isEmpty()) {
             return missing;
         }
-        SealingSecret oldest = oldest(stored);
-        configured.ifPresent(secret -> wrap(oldest, secret, missing));
+        SealingSecret recovery = recoverySecret(stored);
+        configured.ifPresent(secret -> wrap(recovery, secret, missing));
         for (SealingSecret secret : stored) {
-            wrap(secret, oldest, missing);
-            wrap(oldest, secret, missing);
+            wrap(secret, recovery, missing);
+            if (secret.generation() == recovery.generation()) {
+                wrap(recovery, secret, missing);
+            }
             if (!sinceMillis.containsKey(secret.id())) {
                 missing.put(secret.id() + " since " + nowMillis, new byte[0]);
             }

@@ -44,6 +44,12 @@ public final class KeySealer {
         return keyring.get().needsResealing(key.sealed().keySet());
     }
 
+    /** The key with copies for the current secrets, and none for rotated ones; empty if it cannot be opened. */
+    Optional<NameKey> reseal(NameKey key) {
+        return open(key)
+                .map(opened -> key.withSealed(seal(opened), keyring.get().rotatedIds()));
+    }
+
     /** Encrypts a key, and returns the results by the IDs of the secrets. */
     public Map<String, byte[]> seal(PrivateKey key) {
         return keyring.get().sealWithEach(key.marshal(), PeerId.of(key).bytes());

@@ -146,13 +146,21 @@ public final class RecordSigner {
         return Optional.empty();
     }
 
-    /** Encrypts the keys of a name with further secrets, so that a secret that is set later and the recovery secret open them. */
-    public void reseal(VersionHistory history) {
+    /**
+     * Encrypts the keys of a name again, so that a secret that is set later and the recovery secret open them, and a rotated one does not.
+     *
+     * @return the number of keys that need this and cannot be opened
+     */
+    public int reseal(VersionHistory history) {
+        int left = 0;
         for (NameKey key : history.keys()) {
             if (secrets.needsResealing(key)) {
-                secrets.open(key).ifPresent(opened -> store.put(history.name(), key.withSealed(secrets.seal(opened))));
+                Optional<NameKey> resealed = secrets.reseal(key);
+                resealed.ifPresent(next -> store.put(history.name(), next));
+                left += resealed.isEmpty() ? 1 : 0;
             }
         }
+        return left;
     }
 
     private static ClusterException noKey(String name) {

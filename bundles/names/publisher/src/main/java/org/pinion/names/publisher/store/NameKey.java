@@ -56,10 +56,11 @@ public record NameKey(PeerId ipnsName, Instant created, boolean imported, long l
         return !Collections.disjoint(secretIds, sealed.keySet());
     }
 
-    /** This key, also encrypted with other secrets. */
-    public NameKey withSealed(Map<String, byte[]> more) {
+    /** This key with further encrypted copies, and without those by the secrets in {@code dropped}. */
+    public NameKey withSealed(Map<String, byte[]> more, Set<String> dropped) {
         Map<String, byte[]> all = new HashMap<>(more);
         all.putAll(sealed);
+        all.keySet().removeAll(dropped);
         return new NameKey(ipnsName, created, imported, lastSequence, all);
     }
 
