@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,8 +26,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.query.PeerNames;
@@ -42,13 +47,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the rows of webhooks sealed, unless a member could then not send their events: one of release 986b243, or one that does not get
- * the sealing secrets. It has a lane of its own, because it waits for other peers. Any thread.
+ * Keeps the rows of webhooks sealed, and hands copies to the members that do not get the sealing secrets. A row is in the clear only
+ * while a member of an earlier release could otherwise not send its events. It has a lane of its own, because it waits for other peers. Any thread.
  */
-final class SealingJob {
+final class SealingJob implements SealedValues {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.webhooks");
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int MAX_COPIES = 4 * Webhooks.MAX_TARGETS;
 
     private final WebhookServices services;
     private final BooleanSupplier sending;
@@ -59,8 +65,25 @@ final class SealingJob {
     /** The IDs of the rows that were to be unsealed at the last step. A peer that is still joining must not cause that. */
     private Set<String> toUnseal = Set.of();
 
+    /** The IDs of the copies that had no row at the last step. A copy arrives before its row. */
+    private Set<String> unusedCopies = Set.of();
+
     /** The other members that send webhooks: those that answered, those of release 986b243, and those that did not answer. */
-    private record Survey(Map<PeerId, KnownRows> rows, List<PeerId> earlier, List<PeerId> unknown) {}
+    private record Survey(Map<PeerId, KnownRows> rows, List<PeerId> earlier, List<PeerId> unknown) {
+        List<PeerId> takingCopies(boolean taking) {
+            return rows.entrySet().stream()
+                    .filter(peer -> peer.getValue().takesCopies() == taking)
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
+
+        List<PeerId> lockedOutOf(WebhookRow row, boolean takingCopies) {
+            return takingCopies(takingCopies).stream()
+                    .filter(peer ->
+                            Objects.requireNonNull(rows.get(peer)).locked().contains(row.id()))
+                    .toList();
+        }
+    }
 
     SealingJob(WebhookServices services, BooleanSupplier sending) {
         this.services = services;
@@ -69,6 +92,7 @@ final class SealingJob {
         job = Job.define("webhooks.sealing", JobScope.EVERY_PEER, services.parts(), services.executors())
                 .needs(
                         services.targets().storage(),
+                        services.parts().of(Datastore.class),
                         services.parts().of(PeerNames.class),
                         services.parts().of(Keyring.class))
                 .build(this::review);
@@ -85,9 +109,54 @@ final class SealingJob {
 
     /** Writes the row of a new target, and returns why it is not sealed; empty if it is. Blocks. */
     Optional<String> add(WebhookTarget target) {
-        Optional<String> obstacle = obstacle(survey());
+        Survey survey = survey();
+        Optional<String> obstacle = obstacle(survey);
         services.targets().put(target.name(), obstacle.isPresent() ? WebhookRow.plain(target) : seal(target));
+        if (obstacle.isEmpty()) {
+            handOver(target, withoutSealingSecret(survey.takingCopies(true)));
+        }
         return obstacle;
+    }
+
+    @Override
+    public int reseal() {
+        List<WebhookRow> sealed =
+                services.rows().stream().filter(WebhookRow::isSealed).toList();
+        if (sealed.isEmpty()) {
+            return 0;
+        }
+        Survey survey = survey();
+        return (int)
+                sealed.stream().filter(row -> !rewrite(row, this::seal, survey)).count();
+    }
+
+    /** A peer that misses its copy reports the row as locked, and gets it at a later step. */
+    private void handOver(WebhookTarget target, List<PeerId> peers) {
+        if (!peers.isEmpty()) {
+            services.queries()
+                    .askAll(
+                            peers,
+                            WebhookProtocol.COPY,
+                            new WebhookProtocol.Copy(target.id(), target.url().toString(), target.secret()));
+        }
+    }
+
+    /** Stores a copy from another peer. Blocks on the disk. */
+    void keep(WebhookProtocol.Copy copy) {
+        String lines = WebhookTarget.parseUrl(copy.url()) + "\n" + copy.secret();
+        if (services.targets().unwritable().isPresent()
+                || services.copies().ids(MAX_COPIES).size() == MAX_COPIES) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "this peer takes no copy of a webhook now");
+        }
+        services.copies().put(copy.target(), lines);
+        start();
+    }
+
+    private void dropUnusedCopies(List<WebhookRow> rows) {
+        Set<String> unused = new HashSet<>(services.copies().ids(MAX_COPIES));
+        rows.forEach(row -> unused.remove(row.id()));
+        unused.stream().filter(unusedCopies::contains).forEach(services.copies()::delete);
+        unusedCopies = unused;
     }
 
     private WebhookRow seal(WebhookTarget target) {
@@ -102,7 +171,8 @@ final class SealingJob {
                 rows.stream()
                         .filter(row -> services.open(row).isEmpty())
                         .map(WebhookRow::id)
-                        .toList());
+                        .toList(),
+                true);
     }
 
     private Next review(JobRun run) {
@@ -113,8 +183,9 @@ final class SealingJob {
                 .map(WebhookRow::explainLocked)
                 .orElse(null));
         run.progress(rows.stream().filter(WebhookRow::isSealed).count() + " of " + rows.size() + " sealed");
+        dropUnusedCopies(rows);
         if (rows.isEmpty()) {
-            return Next.IDLE;
+            return unusedCopies.isEmpty() ? Next.IDLE : Next.after(INTERVAL);
         }
         List<WebhookRow> sealed = rows.stream().filter(WebhookRow::isSealed).toList();
         List<WebhookRow> plain = rows.stream()
@@ -124,7 +195,15 @@ final class SealingJob {
             Survey survey = survey();
             unsealIfNeeded(sealed, survey);
             if (!plain.isEmpty() && survey.unknown.isEmpty() && obstacle(survey).isEmpty()) {
-                plain.forEach(row -> rewrite(row, this::seal, survey));
+                for (WebhookRow row : plain) {
+                    services.open(row)
+                            .ifPresent(target -> handOver(target, withoutSealingSecret(survey.takingCopies(true))));
+                    rewrite(row, this::seal, survey);
+                }
+            }
+            for (WebhookRow row : sealed) {
+                services.open(row)
+                        .ifPresent(target -> handOver(target, withoutSealingSecret(survey.lockedOutOf(row, true))));
             }
         }
         return Next.after(INTERVAL);
@@ -133,11 +212,7 @@ final class SealingJob {
     private void unsealIfNeeded(List<WebhookRow> sealed, Survey survey) {
         Set<String> needed = new HashSet<>();
         for (WebhookRow row : sealed) {
-            List<PeerId> lockedOut = survey.rows.entrySet().stream()
-                    .filter(peer -> peer.getValue().locked().contains(row.id()))
-                    .map(Map.Entry::getKey)
-                    .toList();
-            obstacle(survey.earlier, lockedOut).ifPresent(reason -> {
+            obstacle(survey.earlier, survey.lockedOutOf(row, false)).ifPresent(reason -> {
                 needed.add(row.id());
                 if (toUnseal.contains(row.id()) && rewrite(row, WebhookRow::plain, survey)) {
                     LOG.warn(
@@ -189,23 +264,26 @@ final class SealingJob {
     }
 
     private Optional<String> obstacle(Survey survey) {
-        return obstacle(
-                survey.earlier,
-                Stream.concat(survey.rows.keySet().stream(), survey.unknown.stream())
-                        .toList());
+        return obstacle(survey.earlier, survey.takingCopies(false));
     }
 
-    /** Why a row cannot be sealed, if peers of the earlier release and other peers have to read it. */
+    /** Why a row cannot be sealed, if peers of release 986b243 and peers that take no copies have to read it. */
     private Optional<String> obstacle(List<PeerId> earlier, List<PeerId> readers) {
         PeerNames names = services.parts().of(PeerNames.class).get();
-        if (!earlier.isEmpty() || readers.isEmpty()) {
-            return earlier.stream().findFirst().map(peer -> names.name(peer) + " runs an earlier release; upgrade it");
+        return Stream.concat(earlier.stream(), withoutSealingSecret(readers).stream())
+                .findFirst()
+                .map(peer -> names.name(peer) + " runs an earlier release; upgrade it");
+    }
+
+    private List<PeerId> withoutSealingSecret(List<PeerId> peers) {
+        if (peers.isEmpty()) {
+            return peers;
         }
         Keyring keyring = services.parts().of(Keyring.class).get();
         keyring.exchange();
         return keyring.others().stream()
-                .filter(other -> !other.receives() && readers.contains(other.peer()))
-                .findFirst()
-                .map(other -> names.name(other.peer()) + " does not get the sealing secret; " + Keyring.REMEDY);
+                .filter(other -> !other.receives() && peers.contains(other.peer()))
+                .map(Keyring.Holder::peer)
+                .toList();
     }
 }

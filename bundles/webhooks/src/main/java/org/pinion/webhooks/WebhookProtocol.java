@@ -31,10 +31,23 @@ final class WebhookProtocol {
     static final Query<Query.Empty, KnownRows> ROWS =
             new Query<>("webhooks.rows", Query.Empty.class, KnownRows.class, TIMEOUT);
 
+    static final Query<Copy, Query.Empty> COPY = new Query<>("webhooks.copy", Copy.class, Query.Empty.class, TIMEOUT);
+
     private WebhookProtocol() {}
 
-    /** The IDs of the targets in a peer's records, and of those among them that it cannot decrypt. */
-    record KnownRows(List<String> ids, List<String> locked) {}
+    /** The IDs of the targets in a peer's records, and of those among them that it cannot decrypt. Release 0.1.0 takes no copies. */
+    record KnownRows(
+            List<String> ids,
+            List<String> locked,
+            @DocumentField(optional = true) boolean takesCopies) {}
+
+    /** The URL and the secret of the target with an ID, for a peer that cannot decrypt them. */
+    record Copy(String target, String url, String secret) {
+        @Override
+        public String toString() {
+            return "the copy of " + target;
+        }
+    }
 
     /** The {@linkplain ReportedProblems problems} that the caller reported while it was the sender. */
     record Sync(String problems) {}

@@ -45,9 +45,8 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
     }
 
     static WebhookRow sealed(WebhookTarget target, Sealer sealer) {
-        byte[] sealed = sealer.seal(
-                (target.url() + "\n" + target.secret()).getBytes(StandardCharsets.UTF_8),
-                context(target.name(), target.id()));
+        byte[] sealed =
+                sealer.seal(urlAndSecret(target).getBytes(StandardCharsets.UTF_8), context(target.name(), target.id()));
         return new WebhookRow(
                 target.name(),
                 target.id(),
@@ -55,6 +54,11 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
                 target.events(),
                 SEALED,
                 Base64.getEncoder().encodeToString(sealed));
+    }
+
+    /** The two lines that are sealed. */
+    static String urlAndSecret(WebhookTarget target) {
+        return target.url() + "\n" + target.secret();
     }
 
     private static String context(String name, String id) {
@@ -73,8 +77,13 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
         byte[] sealed = Base64.getDecoder().decode(secret);
         return Optional.ofNullable(sealer)
                 .flatMap(present -> present.open(sealed, context(name, id)))
-                .map(opened -> new String(opened, StandardCharsets.UTF_8).split("\n", -1))
-                .map(lines -> target(lines[0], lines[1]));
+                .map(opened -> targetOf(new String(opened, StandardCharsets.UTF_8)));
+    }
+
+    /** The target with the result of {@link #urlAndSecret}. */
+    WebhookTarget targetOf(String urlAndSecret) {
+        String[] lines = urlAndSecret.split("\n", -1);
+        return target(lines[0], lines[1]);
     }
 
     private WebhookTarget target(String plainUrl, String plainSecret) {

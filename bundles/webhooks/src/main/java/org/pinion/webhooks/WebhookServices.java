@@ -25,6 +25,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Parts;
@@ -82,7 +83,12 @@ record WebhookServices(
 
     /** The target of a row; empty if this peer cannot decrypt it now. Any thread that may block. */
     Optional<WebhookTarget> open(WebhookRow row) {
-        return row.open(parts.of(Sealer.class).now());
+        return row.open(parts.of(Sealer.class).now())
+                .or(() -> copies().get(row.id()).map(row::targetOf));
+    }
+
+    TargetCopies copies() {
+        return new TargetCopies(parts.of(Datastore.class));
     }
 
     /** The other trusted members that are alive. */

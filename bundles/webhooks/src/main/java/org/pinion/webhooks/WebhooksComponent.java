@@ -22,6 +22,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.datastore.Datastore;
@@ -71,11 +72,17 @@ public final class WebhooksComponent {
         parts.provide(ProblemSource.class, webhooks.role()::problems);
         parts.provide(ProblemSource.class, webhooks.sealing()::problems);
         parts.provide(EndpointProvider.class, endpoints::endpoints);
+        parts.provide(SealedValues.class, webhooks.sealing());
         // This comes first, because a peer that answers only the others counts as one of release 986b243.
         services.queries()
                 .answer(
                         WebhookProtocol.ROWS,
                         (caller, request) -> webhooks.sealing().answer());
+        services.queries().answer(WebhookProtocol.COPY, (caller, copy) -> {
+            webhooks.sealing().keep(copy);
+            webhooks.reloadSoon();
+            return Query.EMPTY;
+        });
         answerInLane(WebhookProtocol.SENDER, webhooks.role()::answer);
         answerInLane(WebhookProtocol.OFFER, webhooks::accept);
         answerInLane(WebhookProtocol.STATUS, request -> webhooks.status());

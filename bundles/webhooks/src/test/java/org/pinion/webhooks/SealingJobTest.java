@@ -26,9 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.json.model.webhooks.NewWebhook;
+import org.pinion.spi.access.SealedValues;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.part.Part;
 
-/** The URL and the secret of a webhook are sealed in the records whenever all peers can still send its events. */
+/** The URL and the secret of a webhook are sealed in the records unless a peer of an earlier release could then not send its events. */
 class SealingJobTest {
     private final Receiver receiver = new Receiver();
     private final WebhookCluster cluster;
@@ -92,23 +95,53 @@ class SealingJobTest {
     }
 
     @Test
-    void aPeerThatGetsNoSealingSecretStillDelivers() {
+    void aPeerThatGetsNoSealingSecretDeliversFromItsCopyAlsoAfterARestart() {
         cluster.trustsEverybody = true;
 
-        assertThat(add()).contains("not sealed", "trusted_peers");
+        assertThat(add()).doesNotContain("not sealed");
+        assertThat(row()).doesNotContain("hunter2", receiver.secret);
+        second.stop();
+        second.start();
         assertSecondDeliversAlone();
     }
 
     @Test
-    void aRowIsUnsealedForSuchAPeerIfItComesLater() {
+    void suchAPeerGetsItsCopyIfItComesLaterAndDropsItWithTheWebhook() {
         second.stop();
         add();
-        assertThat(row()).doesNotContain(receiver.secret);
-
         cluster.trustsEverybody = true;
         second.start();
 
-        await("the row is unsealed", () -> row().contains(receiver.secret));
+        await("the copy", () -> second.endpoints().list().get(0).url().endsWith("hunter2"));
+        assertThat(row()).doesNotContain("hunter2", receiver.secret);
+        assertSecondDeliversAlone();
+
+        TargetCopies copies =
+                new TargetCopies(Part.of(second.service(Datastore.class).orElseThrow()));
+        assertThat(copies.ids(2)).hasSize(1);
+        second.endpoints().remove("ci");
+        Await.until("no copy is left", Duration.ofSeconds(30), () -> String.join(" ", copies.ids(1)), () -> "");
+    }
+
+    @Test
+    void aRowIsInTheClearForAPeerOfTheLastReleaseThatGetsNoSealingSecret() {
+        cluster.trustsEverybody = true;
+        second.takesNoCopies = true;
+        assertThat(add()).contains("not sealed", "earlier release");
+
+        second.takesNoCopies = false;
+        await("the row is sealed", () -> !row().contains(receiver.secret));
+        assertSecondDeliversAlone();
+    }
+
+    @Test
+    void resealingChangesTheRowAndKeepsItsTarget() {
+        add();
+        String before = row();
+
+        assertThat(first.service(SealedValues.class).orElseThrow().reseal()).isZero();
+
+        assertThat(row()).isNotEqualTo(before).doesNotContain(receiver.secret);
         assertSecondDeliversAlone();
     }
 

@@ -140,6 +140,9 @@ final class WebhookCluster implements AutoCloseable {
         /** Whether it answers only the queries of release 986b243. */
         volatile boolean isEarlier;
 
+        /** Whether it describes its rows as release 0.1.0 does. */
+        volatile boolean takesNoCopies;
+
         Peer(PeerId id) {
             this.id = id;
             services.put(Datastore.class, new TrackerFakes.Store());
@@ -191,12 +194,16 @@ final class WebhookCluster implements AutoCloseable {
             }
             Map<String, Object> request = new HashMap<>();
             ((Map<?, ?>) arguments[2]).forEach((key, value) -> request.put(key.toString(), value));
-            return other.all(QueryHandler.class)
+            Map<String, Object> response = other.all(QueryHandler.class)
                     .filter(handler -> handler.name().equals(arguments[1]) && !isolated && !other.isolated)
                     .findFirst()
                     .orElseThrow(() -> new ClusterException(ErrorCode.UNAVAILABLE, "unreachable"))
                     .answer(id, request)
                     .next();
+            if (other.takesNoCopies && arguments[1].equals("webhooks.rows")) {
+                return Map.of("ids", response.get("ids"), "locked", response.get("locked"));
+            }
+            return response;
         }
 
         <T> Stream<T> all(Class<T> type) {

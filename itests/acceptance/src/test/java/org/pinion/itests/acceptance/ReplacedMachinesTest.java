@@ -57,6 +57,7 @@ class ReplacedMachinesTest {
     private NodeContent notes;
     private String site;
     private String recoverySecret;
+    private String formerSecret;
 
     @BeforeEach
     void receiveWebhooks() throws IOException {
@@ -96,8 +97,13 @@ class ReplacedMachinesTest {
         assertThat(publish(fourth, "second version")).isEqualTo(site);
         assertServes("second version");
 
+        formerSecret = recoverySecret;
+        recoverySecret = ctl(fourth, "secrets", "rotate-recovery");
         String export = folder.resolve("pins.jsonl").toString();
         assertThat(fourth.ctl("state", "export", "--file", export).err()).contains("secrets recovery");
+        ctl(fourth, "name", "rm", "blog");
+        ctl(fourth, "state", "import", "--with-records", export);
+        assertServes("second version");
         loseAllMachines();
         // RaftRunbooksTest imports records into a running Raft cluster.
         String backup = consensus.equals("crdt")
@@ -227,6 +233,10 @@ class ReplacedMachinesTest {
     private void restoreBeforeItStarts(TestPeer peer, String backup) throws Exception {
         assertThat(peer.service("state", "import", "-f", backup).err())
                 .contains("successfully imported", "Warning", RECOVERY_SECRET);
+        assertThat(peer.with(RECOVERY_SECRET, formerSecret)
+                        .service("state", "import", "-f", backup)
+                        .err())
+                .contains("cannot open 1 sealing secret");
         assertThat(peer.with(RECOVERY_SECRET, WRONG_SECRET)
                         .service("state", "import", "-f", backup)
                         .err())
