@@ -22,6 +22,7 @@ import org.pinion.spi.informer.InformerTrigger;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.MemberAgreement;
 
 /** Assembles this package: the pings and metrics that this peer publishes, and the checks on those of the others. */
 public final class HeartbeatModule {
@@ -51,6 +52,11 @@ public final class HeartbeatModule {
 
     public void register(Registrations services) {
         services.add(MemberList.class, members, MetricListener.class, AlertListener.class);
+        services.add(
+                MemberAgreement.class,
+                new RemovalAgreement(peer, members, pings::pingNow),
+                MetricListener.class,
+                AlertListener.class);
         services.add(PeerNames.class, new MemberNames(peer, members));
         services.add(InformerTrigger.class, informers);
         services.add(ProblemSource.class, new ClockSkew(peer));

@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -84,6 +85,8 @@ public final class MemberList implements MetricListener, AlertListener {
     /** The removed peers that are trusted and have started again. */
     private final Set<PeerId> returned = new ConcurrentSkipListSet<>();
 
+    private final AtomicLong tableChanges = new AtomicLong();
+    private volatile long adoptedChanges = -1;
     private volatile Map<PeerId, MemberTables.Removal> removals = Map.of();
 
     /** What the disk has; null until that has been read. */
@@ -103,7 +106,15 @@ public final class MemberList implements MetricListener, AlertListener {
         job = peer.job("peers.members", JobScope.EVERY_PEER)
                 .needs(store, consensus, config)
                 .build(run -> update());
-        tables = new MemberTables(peer.parts(), job::wake);
+        tables = new MemberTables(peer.parts(), () -> {
+            tableChanges.incrementAndGet();
+            job.wake();
+        });
+    }
+
+    /** Whether the list has all members that the records name. */
+    boolean isUpToDate() {
+        return adoptedChanges == tableChanges.get();
     }
 
     /** Brings the list up to date in the background. */
@@ -193,7 +204,7 @@ public final class MemberList implements MetricListener, AlertListener {
                 && (known.is(Role.WRITER) || (known.is(Role.UNKNOWN) && !trustsEverybody()));
     }
 
-    private boolean isTrusted(PeerId peer) {
+    boolean isTrusted(PeerId peer) {
         TrustPolicy policy = trust.now();
         return policy != null && policy.isTrusted(peer);
     }
@@ -304,11 +315,13 @@ public final class MemberList implements MetricListener, AlertListener {
 
     private Next update() {
         load();
+        long changes = tableChanges.get();
         boolean replicated = crdt.now() != null && tables.isReadable();
         Map<PeerId, MemberTables.Row> rows = replicated ? tables.members() : Map.of();
         if (replicated) {
             readRemovals();
             adopt(rows);
+            adoptedChanges = changes;
         } else if (quorum.now() != null) {
             adoptQuorum(consensus.get());
         }

@@ -20,6 +20,7 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PolicySettings;
+import org.pinion.toolkit.internal.RemovalState;
 
 /**
  * What a peer announces in its pings about its role in the cluster. Peers of the reference and of earlier releases
@@ -33,6 +34,7 @@ import org.pinion.spi.config.PolicySettings;
  * @param jobs the shared jobs that the peer offers to run; null if its release announces none
  * @param settings a digest of the settings that members compare; empty if not announced
  * @param run differs after every start of the peer; empty if not announced
+ * @param removals the {@linkplain RemovalState#digest digest of the removals} under CRDT; empty if not announced
  */
 public record MemberProfile(
         String cluster,
@@ -42,7 +44,8 @@ public record MemberProfile(
         boolean authenticates,
         @Nullable List<String> jobs,
         String settings,
-        String run) {
+        String run,
+        String removals) {
     public static final MemberProfile UNKNOWN = new MemberProfile("", Role.UNKNOWN, false);
 
     static final String RAFT = "raft";
@@ -55,23 +58,27 @@ public record MemberProfile(
 
     /** The profile of a peer that has no users. */
     public MemberProfile(String cluster, Role role, boolean repins, boolean controls) {
-        this(cluster, role, repins, controls, false, null, "", "");
+        this(cluster, role, repins, controls, false, null, "", "", "");
     }
 
     public MemberProfile withAuthentication(boolean inUse) {
-        return new MemberProfile(cluster, role, repins, controls, inUse, jobs, settings, run);
+        return new MemberProfile(cluster, role, repins, controls, inUse, jobs, settings, run, removals);
     }
 
     public MemberProfile withJobs(List<String> offers) {
-        return new MemberProfile(cluster, role, repins, controls, authenticates, offers, settings, run);
+        return new MemberProfile(cluster, role, repins, controls, authenticates, offers, settings, run, removals);
     }
 
     MemberProfile withSettings(String digest) {
-        return new MemberProfile(cluster, role, repins, controls, authenticates, jobs, digest, run);
+        return new MemberProfile(cluster, role, repins, controls, authenticates, jobs, digest, run, removals);
     }
 
     MemberProfile withRun(String id) {
-        return new MemberProfile(cluster, role, repins, controls, authenticates, jobs, settings, id);
+        return new MemberProfile(cluster, role, repins, controls, authenticates, jobs, settings, id, removals);
+    }
+
+    MemberProfile withRemovals(String digest) {
+        return new MemberProfile(cluster, role, repins, controls, authenticates, jobs, settings, run, digest);
     }
 
     /** The digest of a peer's settings, which only has to reveal accidental differences; empty for null. */

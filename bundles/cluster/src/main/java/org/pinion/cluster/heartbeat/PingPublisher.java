@@ -32,6 +32,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.ReplicaController;
+import org.pinion.toolkit.internal.RemovalState;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
@@ -51,6 +52,7 @@ final class PingPublisher {
     private final Part<ReplicaController> controller;
     private final Part<ApiAuthentication> authentication;
     private final Part<PolicySettings> settings;
+    private final Part<RemovalState> removals;
     private final Lane lane;
     private final Job job;
     private final MetricPublisher metrics;
@@ -76,6 +78,7 @@ final class PingPublisher {
         controller = peer.part(ReplicaController.class);
         authentication = peer.part(ApiAuthentication.class);
         settings = peer.part(PolicySettings.class);
+        removals = peer.part(RemovalState.class);
         this.metrics = metrics;
         this.informers = informers;
         this.node = node;
@@ -187,7 +190,13 @@ final class PingPublisher {
                         .withAuthentication(authentication != null && authentication.isInUse())
                         .withJobs(jobs)
                         .withRun(runId)
+                        .withRemovals(removalsDigest())
                         .withSettings(MemberProfile.digest(settings.now()));
+    }
+
+    private String removalsDigest() {
+        RemovalState state = removals.now();
+        return state == null ? "" : state.digest();
     }
 
     private String peername() {

@@ -67,6 +67,7 @@ public record PingValue(
     private static final String AUTHENTICATION = "authentication";
     private static final String JOBS = "jobs";
     private static final String RUN = "run";
+    private static final String REMOVALS = "removals";
     private static final String SETTINGS = "settings";
     private static final String ON = "on";
 
@@ -171,6 +172,9 @@ public record PingValue(
         if (!profile.run().isEmpty()) {
             text(comma(out).append('"').append(RUN).append("\":"), profile.run());
         }
+        if (!profile.removals().isEmpty()) {
+            text(comma(out).append('"').append(REMOVALS).append("\":"), profile.removals());
+        }
         return out.append('}').toString();
     }
 
@@ -263,6 +267,7 @@ public record PingValue(
             List<String> jobs = null;
             String run = "";
             String settings = "";
+            String removals = "";
             expect('{');
             while (!accept('}')) {
                 String key = text();
@@ -281,6 +286,7 @@ public record PingValue(
                     case CONTROLLER -> controls = values.get(0).equals(ON);
                     case JOBS -> jobs = values;
                     case RUN -> run = cut(values.get(0));
+                    case REMOVALS -> removals = cut(values.get(0));
                     case SETTINGS -> settings = cut(values.get(0));
                     case AUTHENTICATION -> authenticates = values.get(0).equals(ON);
                     default -> {
@@ -296,7 +302,7 @@ public record PingValue(
                     problems,
                     since,
                     reachability,
-                    new MemberProfile(cluster, role, repins, controls, authenticates, jobs, settings, run));
+                    new MemberProfile(cluster, role, repins, controls, authenticates, jobs, settings, run, removals));
         }
 
         private List<String> values() {

@@ -92,7 +92,7 @@ final class ExpiryJobs {
         if (!hasOwners) {
             return Next.IDLE;
         }
-        reconciler.agreedTime().ifPresent(now -> {
+        reconciler.agreedTime().filter(now -> reconciler.mayRemove()).ifPresent(now -> {
             for (OwnerSource source : sources.all()) {
                 try {
                     source.expire(now, cid -> run.isMine(cid.bytes()));
@@ -108,7 +108,11 @@ final class ExpiryJobs {
     private Next expirePins(JobRun run) {
         Optional<Instant> now = reconciler.agreedTime();
         if (now.isPresent()) {
-            return removePins(run, now.get());
+            if (reconciler.mayRemove()) {
+                return removePins(run, now.get());
+            }
+            run.progress("waits for members that this peer has not heard");
+            return Next.after(JobRun.TAKEOVER);
         }
         run.progress("no agreed time at the last run");
         if (reconciler.isActive()

@@ -37,6 +37,7 @@ import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.MemberAgreement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ final class OwnerReconciler {
 
     private final Executors executors;
     private final Part<ClusterConfig> config;
+    private final Part<MemberAgreement> agreement;
     private final ConsensusGateway gateway;
     private final PinWriter pins;
     private final PinRemover remover;
@@ -55,6 +57,7 @@ final class OwnerReconciler {
     OwnerReconciler(LocalPeer peer, ConsensusGateway gateway, PinWriter pins, PinRemover remover) {
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
+        agreement = peer.part(MemberAgreement.class);
         this.gateway = gateway;
         this.pins = pins;
         this.remover = remover;
@@ -68,6 +71,11 @@ final class OwnerReconciler {
     /** Whether this peer may change pins on its own initiative. */
     boolean isActive() {
         return readyNanos.isPresent() && !config.get().settings().followerMode() && gateway.isCaughtUp();
+    }
+
+    /** Whether this peer may remove pins on its own initiative. It may not while an expiry or an owner's end could be from a removed peer. */
+    boolean mayRemove() {
+        return MemberAgreement.allowsDeletion(agreement.now());
     }
 
     /** See {@link PinOwners#agreedTime}. A peer that has just started may be about to hear of members and changes that it never knew. */

@@ -176,6 +176,11 @@ final class OwnerReviewJob implements PinsetListener {
         if (left.compareTo(Duration.ZERO) > 0) {
             return Next.after(left);
         }
+        if (stored != null
+                && !reconciler.mayRemove()
+                && (ownership.isEmpty() || stored.isExpired(executors.clock().instant()))) {
+            return Next.after(ARRIVAL);
+        }
         if (stored != null) {
             BlockingWaits.awaitWrite(
                     ownership.restored() ? reconciler.completeRestore(ownership) : reconciler.adjust(cid));

@@ -35,6 +35,7 @@ import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
+import org.pinion.toolkit.internal.MemberAgreement;
 
 /** Asks peers whether they have a complete copy of a pin. Any thread; completions may run on an event loop. */
 final class ReplicaSurvey implements ReplicaCheck {
@@ -43,12 +44,14 @@ final class ReplicaSurvey implements ReplicaCheck {
     private final PeerId self;
     private final Executors executors;
     private final Part<Monitor> monitor;
+    private final Part<MemberAgreement> agreement;
     private final CopyRequests requests;
 
     ReplicaSurvey(LocalPeer peer) {
         self = peer.id();
         executors = peer.executors();
         monitor = peer.part(Monitor.class);
+        agreement = peer.part(MemberAgreement.class);
         requests = new CopyRequests(peer);
     }
 
@@ -67,7 +70,8 @@ final class ReplicaSurvey implements ReplicaCheck {
         List<PeerId> others = pin.allocations().stream()
                 .filter(peer -> !peer.equals(self) && isAlive(peer))
                 .toList();
-        if (others.size() < required(pin)) {
+        // A removed peer may have lowered the minimum, or moved the copies to itself.
+        if (others.size() < required(pin) || !MemberAgreement.allowsDeletion(agreement.now())) {
             return CompletableFuture.completedFuture(false);
         }
         return ask(pin, others).thenApply(survey -> survey.complete(others) >= required(pin));

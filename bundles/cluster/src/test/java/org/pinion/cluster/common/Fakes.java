@@ -62,6 +62,7 @@ import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.internal.ManagedJob;
+import org.pinion.toolkit.internal.MemberAgreement;
 
 /** A peer of a small cluster whose parts are in memory. */
 public final class Fakes {
@@ -91,6 +92,7 @@ public final class Fakes {
         services.put(Consensus.class, consensus);
         services.put(TrustPolicy.class, consensus);
         services.put(Monitor.class, monitor);
+        services.put(MemberAgreement.class, new AgreeingMembers());
         services.put(PinTracker.class, tracker);
         services.put(RpcClient.class, rpc);
         services.put(Allocator.class, allocator);

@@ -22,6 +22,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
@@ -36,12 +37,15 @@ public final class TrustTables {
                     RowCodec.<TrustRecord>text(
                             row -> row.trusted() ? "trusted" : "distrusted",
                             (key, text) -> new TrustRecord(PeerId.parse(key), text.equals("trusted"))))
+            .withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true))
+            .withPolicyForValue("trusted", new TablePolicy(TablePolicy.Restore.ADD_MISSING, false))
             .skipUnreadable();
 
     private static final Table<String> REMOVALS = Table.of(TrustRecord.REMOVALS_TABLE, RowCodec.TEXT)
             .withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true));
 
-    private static final Table<String> ADMISSION = Table.of(TrustRecord.ADMISSION_TABLE, RowCodec.TEXT);
+    private static final Table<String> ADMISSION = Table.of(TrustRecord.ADMISSION_TABLE, RowCodec.TEXT)
+            .withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true));
 
     /** No key has this ID, so nobody can have listed it. */
     public static final PeerId STRANGER =
@@ -50,6 +54,7 @@ public final class TrustTables {
     private final TableRows<TrustRecord> peers;
     private final TableRows<String> removals;
     private final TableRows<String> admission;
+    private final Part<RemovalState> history;
 
     /** Opens the tables until the parts are closed. */
     public TrustTables(Parts parts) {
@@ -57,6 +62,7 @@ public final class TrustTables {
         peers = PEERS.open(parts);
         removals = REMOVALS.open(parts);
         admission = ADMISSION.open(parts);
+        history = parts.of(RemovalState.class);
     }
 
     /** Whether a policy trusts everybody, so that these records have no effect on it. Never blocks. */
@@ -91,7 +97,8 @@ public final class TrustTables {
 
     /** Withdraws the trust in a peer until {@link #liftRemovals}. */
     public void distrust(PeerId peer) {
-        removals.put(peer + " " + UUID.randomUUID(), "");
+        RemovalState state = history.now();
+        removals.put(peer + " " + UUID.randomUUID(), state == null ? "" : state.acceptedHistory());
         // Peers of 0.1.0 read only this row.
         peers.put(peer.toString(), new TrustRecord(peer, false));
     }

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Connects jobs with the bundle {@code cluster}. It is not a contract, and may change in any release. */
+/** Connects Pinion's own bundles. It is not a contract, and may change in any release. */
 @Export
 @Version("0.6.0")
 @NullMarked

@@ -97,6 +97,41 @@ class RemovedPeerTest {
     }
 
     @Test
+    void theUnpinAndTheUserOfARemovedPeerDoNotOutliveTheReturnOfTheMemberThatRemovedIt() throws Exception {
+        TestPeer a = withTheSecret("a").start();
+        TestPeer b = withTheSecret("b").start("--bootstrap", a.clusterAddress());
+        TestPeer c = withTheSecret("c").start("--bootstrap", a.clusterAddress());
+        NodeContent content = NodeContent.add(a, "on every peer");
+        content.awaitOn(peers);
+        for (TestPeer peer : peers) {
+            peers.forEach(member -> await(peer, "/records/tables/members", member.id()));
+        }
+        b.stop();
+        c.stop();
+        a.ctl("peers", "rm", "--force", c.id()).expectSuccess();
+        a.kill();
+
+        b.start();
+        c.start();
+        assertThat(c.delete("/pins/" + content.cid()).status()).isEqualTo(200);
+        c.ctl("users", "add", "mallory").expectSuccess();
+        await(b, "/users", "mallory");
+        await(b, "/pins/" + content.cid(), "unpinned");
+        b.ctl("ipfs", "gc", "--local").expectSuccess();
+
+        a.start();
+        await(b, "/records/tables/distrusted-peers", c.id());
+        OnlyCopies kept = new OnlyCopies();
+        for (TestPeer member : List.of(a, b)) {
+            await(member, "/allocations/" + content.cid(), "allocations");
+            assertThat(member.get("/users").body()).doesNotContain("mallory");
+            kept.expect(member, content);
+        }
+        content.awaitOn(List.of(a, b));
+        kept.assertPinnedAndKept();
+    }
+
+    @Test
     void aUsedInvitationDoesNotGiveARemovedRaftPeerTheRotatedSecret() throws Exception {
         TestPeer a = peer("a");
         a.service("init", "--consensus", "raft", "--ipfs", "embedded").expectSuccess();

@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.simulator.SimulatedCluster;
@@ -72,9 +73,12 @@ class JoiningModuleTest {
 
         assertThat(tables(replacement).peers())
                 .isEqualTo(Map.of(founder.id, true, removed.id, false, replacement.id, true));
-        assertThat(founder.audited)
+        // Either member, or both at once, may see the follower.
+        assertThat(Stream.of(founder, replacement).flatMap(member -> member.audited.stream()))
                 .extracting(AuditEntry::action)
-                .containsExactly("PeerAdmitted", "PeerAdmitted", "AdmissionEnded");
+                .containsOnly("PeerAdmitted", "AdmissionEnded")
+                .filteredOn("PeerAdmitted"::equals)
+                .hasSize(2);
     }
 
     @Test

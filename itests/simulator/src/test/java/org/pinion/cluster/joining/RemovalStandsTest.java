@@ -14,9 +14,14 @@
 package org.pinion.cluster.joining;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.simulator.SimulatedCluster.await;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,12 +32,16 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordListener;
 import org.pinion.toolkit.internal.TrustTables;
 
-/** A peer joins a CRDT cluster and is removed while one member is away. */
+/** A peer is removed from a CRDT cluster while one member is away. */
 class RemovalStandsTest {
     private static final Cid CID = TrackerFakes.cid(1);
+    private static final String TABLE = "notes";
 
     @AutoClose
     private final SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1);
@@ -44,6 +53,7 @@ class RemovalStandsTest {
     @BeforeEach
     void startTwoMembers() {
         cluster.joining = true;
+        cluster.checksHealth = true;
         cluster.section("maintenance.trash").put("retention", "0s");
         cluster.start(2).settle();
         remover = cluster.peer(0);
@@ -92,6 +102,254 @@ class RemovalStandsTest {
                 .noneMatch(member -> trusts(member, removed))
                 .allMatch(member -> member.pin(CID).isPresent());
         assertThat(cluster.content.holders(CID)).contains(remover.index, away.index);
+    }
+
+    /** The third peer is a member when it is switched off together with the second, and is then removed as lost. */
+    private void removeWhileBothAreOff() {
+        away.kill();
+        removed.kill();
+        cluster.settle();
+        remover.operator().removePeer(removed.id.toString());
+    }
+
+    private void returnWithoutTheRemover() {
+        remover.kill();
+        away.start();
+        removed.start();
+        cluster.settle();
+    }
+
+    private void awaitTheRemover() {
+        remover.start();
+        cluster.settle();
+    }
+
+    private static void write(SimulatedPeer peer, String key, String value) {
+        await(peer.get(ClusterRecords.class).put(TABLE, key, value.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static Map<String, String> records(SimulatedPeer peer) {
+        Map<String, String> all = new TreeMap<>();
+        peer.get(ClusterRecords.class)
+                .scan(TABLE, "")
+                .forEach(row -> all.put(row.key(), new String(row.value(), StandardCharsets.UTF_8)));
+        return all;
+    }
+
+    private static Pin everywhere(Cid cid) {
+        return Pin.of(cid, PinOptions.builder().replication(-1, -1).build());
+    }
+
+    private List<Cid> watchDeletions() {
+        List<Cid> deleted = new ArrayList<>();
+        cluster.content.onDeletion = cid -> {
+            if (!cluster.content.holders(cid).containsAll(List.of(remover.index, away.index))) {
+                deleted.add(cid);
+            }
+        };
+        return deleted;
+    }
+
+    @Test
+    void itsUnpinAtAMemberThatWasOffDeletesNothingAndIsUndone() {
+        removed = join(remover);
+        removeWhileBothAreOff();
+        List<Cid> deleted = watchDeletions();
+        returnWithoutTheRemover();
+
+        removed.operator().unpin(CID);
+        cluster.run(Duration.ofHours(1));
+        assertThat(away.pin(CID)).isEmpty();
+        assertThat(away.get(ClusterHealth.class).problems())
+                .anyMatch(problem -> problem.code().equals("unpins-withheld")
+                        && problem.text().contains(remover.id.toString()));
+        away.start();
+        awaitTheRemover();
+
+        assertThat(List.of(remover, away)).allMatch(member -> member.pin(CID).isPresent());
+        assertThat(deleted).isEmpty();
+    }
+
+    @Test
+    void itsUnpinDoesNotReachAMemberThatKnowsThroughOneThatIsLostBeforeItHears() {
+        removed = join(remover);
+        removeWhileBothAreOff();
+        returnWithoutTheRemover();
+        removed.operator().unpin(CID);
+        cluster.recordLog.hold(away);
+        awaitTheRemover();
+
+        away.kill();
+        cluster.settle();
+        remover.operator().removePeer(away.id.toString());
+        cluster.settle();
+
+        assertThat(remover.pin(CID)).isPresent();
+        assertThat(remover.node.copies).contains(CID);
+    }
+
+    @Test
+    void itsRecordsNeverReachAMemberThatKnowsAndAreRevertedOnTheOthers() {
+        removed = join(remover);
+        write(remover, "changed", "before");
+        write(remover, "deleted", "before");
+        cluster.settle();
+        removeWhileBothAreOff();
+        returnWithoutTheRemover();
+
+        write(away, "contested", "by a member");
+        cluster.settle();
+        List.of("added", "changed", "contested").forEach(key -> write(removed, key, "after"));
+        await(removed.get(ClusterRecords.class).delete(TABLE, "deleted"));
+        cluster.settle();
+        assertThat(records(away)).isEqualTo(records(removed));
+        remover.start();
+        List<String> seen = new ArrayList<>();
+        remover.process().services.put(RecordListener.class, (table, key) -> seen.add(key));
+        cluster.settle();
+
+        assertThat(seen).doesNotContain("added", "changed", "deleted");
+        assertThat(List.of(remover, away))
+                .extracting(RemovalStandsTest::records)
+                .containsOnly(Map.of("changed", "before", "deleted", "before", "contested", "by a member"));
+    }
+
+    @Test
+    void whatItWroteBeforeTheRemovalStandsAlthoughAMemberGetsItOnlyFromIt() {
+        removed = join(remover);
+        away.kill();
+        cluster.settle();
+        write(removed, "early", "stands");
+        removed.operator().unpin(CID);
+        cluster.settle();
+        removeWhileBothAreOff();
+        returnWithoutTheRemover();
+        assertThat(records(away)).containsKey("early");
+
+        awaitTheRemover();
+
+        assertThat(List.of(remover, away))
+                .allMatch(member -> member.pin(CID).isEmpty() && records(member).containsKey("early"));
+        assertThat(cluster.content.holders(CID)).doesNotContain(remover.index, away.index);
+    }
+
+    @Test
+    void theUnpinsOfTheMembersStandAndAPinThatOnlyItBroughtIsRestored() {
+        Cid unseen = TrackerFakes.cid(2);
+        Cid ownUnpin = TrackerFakes.cid(3);
+        removed = join(remover);
+        remover.operator().pin(everywhere(ownUnpin));
+        cluster.settle();
+        away.kill();
+        remover.operator().pin(everywhere(unseen));
+        cluster.settle();
+        removeWhileBothAreOff();
+        remover.operator().unpin(CID);
+        remover.kill();
+        removed.start();
+        List.of(unseen, CID).forEach(removed.operator()::unpin);
+        returnWithoutTheRemover();
+        away.operator().unpin(ownUnpin);
+
+        awaitTheRemover();
+
+        for (SimulatedPeer member : List.of(remover, away)) {
+            assertThat(member.operator().list()).extracting(Pin::cid).containsOnly(unseen);
+            assertThat(member.node.copies).containsOnly(unseen);
+        }
+    }
+
+    @Test
+    void itCannotMoveTheCopiesToItself() {
+        removed = join(remover);
+        removeWhileBothAreOff();
+        List<Cid> deleted = watchDeletions();
+        returnWithoutTheRemover();
+
+        removed.operator()
+                .pin(Pin.of(
+                        CID,
+                        PinOptions.builder()
+                                .replication(1, 1)
+                                .userAllocations(List.of(removed.id))
+                                .expireAt(cluster.in(Duration.ofMinutes(2)))
+                                .build()));
+        cluster.settle();
+        assertThat(away.pin(CID).orElseThrow().allocations()).containsOnly(removed.id);
+        cluster.run(Duration.ofMinutes(10));
+        awaitTheRemover();
+
+        assertThat(List.of(remover, away))
+                .allMatch(member -> member.pin(CID).orElseThrow().isEverywhere());
+        assertThat(deleted).isEmpty();
+    }
+
+    @Test
+    void aPeerThatItHasAdmittedLosesItsTrustAndItsChanges() {
+        removed = join(remover);
+        tables(remover).endAdmission("a test");
+        cluster.settle();
+        removeWhileBothAreOff();
+        returnWithoutTheRemover();
+        away.kill();
+        SimulatedPeer newcomer = cluster.addPeer();
+        tables(removed).trust(newcomer.id);
+        newcomer.bootstrap.add(removed);
+        newcomer.start();
+        cluster.settle();
+
+        away.start();
+        cluster.settle();
+        write(newcomer, "added", "after");
+        newcomer.operator().unpin(CID);
+        cluster.settle();
+        assertThat(records(away)).containsKey("added");
+        newcomer.kill();
+
+        awaitTheRemover();
+
+        assertThat(List.of(remover, away))
+                .noneMatch(member -> trusts(member, newcomer))
+                .allMatch(
+                        member -> member.pin(CID).isPresent() && records(member).isEmpty());
+    }
+
+    @Test
+    void itsChangesOnTheOtherSideOfAPartitionAreUndone() {
+        removed = join(remover);
+        cluster.partition(remover.index);
+        cluster.settle();
+        remover.operator().removePeer(removed.id.toString());
+        write(removed, "added", "after");
+        removed.operator().unpin(CID);
+        cluster.settle();
+        assertThat(away.node.copies).as("a member that was never away").isEmpty();
+        cluster.content.withdrawn.add(CID);
+
+        cluster.partition();
+        cluster.settle();
+
+        assertThat(List.of(remover, away))
+                .allMatch(member ->
+                        member.node.copies.contains(CID) && records(member).isEmpty());
+    }
+
+    @Test
+    void survivorsShareTheirChangesAtOnceAndDeleteOnceTheLostMemberIsRemoved() {
+        Cid added = TrackerFakes.cid(2);
+        removed = join(remover);
+        returnWithoutTheRemover();
+
+        write(removed, "added", "by a survivor");
+        removed.operator().pin(everywhere(added));
+        removed.operator().unpin(CID);
+        cluster.settle();
+        assertThat(records(away)).containsKey("added");
+        assertThat(away.node.copies).containsOnly(CID, added);
+
+        removed.operator().removePeer(remover.id.toString());
+        cluster.settle();
+        assertThat(away.node.copies).containsOnly(added);
     }
 
     @Test

@@ -16,11 +16,12 @@ package org.pinion.itests.simulator;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Raft's log, or the nodes of the CRDT's DAG, in causal order. Under CRDT a peer gets a node from any trusted peer that has it. */
 public final class ReplicationLog extends Replication {
-    private final List<Consumer<SimulatedConsensus>> changes = new ArrayList<>();
+    private final List<BiConsumer<SimulatedConsensus, SimulatedPeer>> changes = new ArrayList<>();
 
     ReplicationLog(SimulatedCluster cluster) {
         super(cluster);
@@ -30,8 +31,8 @@ public final class ReplicationLog extends Replication {
         return changes.size();
     }
 
-    /** {@code author} has applied the change already; it is null under Raft, where every peer applies the log. */
-    void append(SimulatedPeer author, Consumer<SimulatedConsensus> change) {
+    /** {@code author} has applied the change already; it is null under Raft, where every peer applies the log. The change gets its receiver and its source. */
+    void append(SimulatedPeer author, BiConsumer<SimulatedConsensus, SimulatedPeer> change) {
         if (author != null) {
             author.applied.set(changes.size());
         }
@@ -56,7 +57,14 @@ public final class ReplicationLog extends Replication {
     @Override
     void receive(SimulatedPeer peer) {
         int next = next(peer);
-        changes.get(next).accept(peer.process().consensus);
+        List<SimulatedPeer> sources =
+                sources(peer).filter(other -> other.applied.get(next)).toList();
+        changes.get(next)
+                .accept(
+                        peer.process().consensus,
+                        cluster.mode == SimulatedCluster.Mode.RAFT
+                                ? null
+                                : sources.get(cluster.loop.random.nextInt(sources.size())));
         peer.applied.set(next);
     }
 
@@ -70,11 +78,17 @@ public final class ReplicationLog extends Replication {
             return cluster.hasQuorum(peer) ? first : -1;
         }
         BitSet offered = new BitSet();
-        cluster.peers.stream()
-                .filter(other -> cluster.connected(peer, other)
-                        && peer.process().consensus.isTrusted(other.id))
-                .forEach(other -> offered.or(other.applied));
+        sources(peer).forEach(other -> offered.or(other.applied));
         offered.andNot(peer.applied);
         return offered.nextSetBit(first);
+    }
+
+    private Stream<SimulatedPeer> sources(SimulatedPeer peer) {
+        return cluster.peers.stream()
+                .filter(other -> other != peer
+                        && cluster.connected(peer, other)
+                        && peer.process().consensus instanceof SimulatedCrdt crdt
+                        && crdt.isTrusted(other.id)
+                        && crdt.admits(other));
     }
 }

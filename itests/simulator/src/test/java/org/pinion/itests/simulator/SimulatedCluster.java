@@ -48,6 +48,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.state.JsonOfflineState;
 import org.pinion.state.JsonPinText;
+import org.pinion.toolkit.internal.RemovalState;
 
 /**
  * Several peers in one process, with the real bundles over a simulated clock, network, disk, IPFS node and replication. Time passes only
@@ -212,7 +213,15 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** Whether every member has every change. */
     public boolean isConverged() {
-        return pinLog.isDelivered() && recordLog.isDelivered();
+        return pinLog.isDelivered()
+                && recordLog.isDelivered()
+                && members().stream().noneMatch(SimulatedCluster::isRestoringPins);
+    }
+
+    private static boolean isRestoringPins(SimulatedPeer peer) {
+        return peer.isUp()
+                && peer.process().consensus instanceof RemovalState state
+                && state.digest().equals(RemovalState.PENDING);
     }
 
     /** How long a message takes. */

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.crdt.dag.DagNode;
@@ -28,9 +29,12 @@ import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.records.SimulatedRecordLog;
 import org.pinion.consensus.crdt.replica.PinOperation;
+import org.pinion.consensus.crdt.replica.RemoteChanges;
 import org.pinion.consensus.crdt.replica.Replica;
 import org.pinion.consensus.crdt.replica.ReplicaStorage;
+import org.pinion.consensus.crdt.replica.WithheldUnpinsCheck;
 import org.pinion.consensus.crdt.support.CrdtSettings;
+import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.consensus.crdt.support.TrustedPeers;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -43,32 +47,88 @@ import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.state.PinStateComponent;
+import org.pinion.toolkit.internal.MemberAgreement;
+import org.pinion.toolkit.internal.RemovalState;
 import org.pinion.toolkit.internal.TrustTables;
 
 /** The real replica of the Merkle-CRDT, whose nodes travel through a {@link ReplicationLog}, and the real log of records. */
-final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, RecordSync {
+final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, RecordSync, RemovalState, ProblemSource {
+    private static final Duration RECORD_MAINTENANCE = Duration.ofSeconds(5);
+
     private final Replica replica;
+    private final RemoteChanges remote;
+    private final WithheldUnpinsCheck withheld;
     private final TrustedPeers trusted;
     private final SimulatedRecordLog records;
     private final RecordExchange exchange;
     private final Map<SetKey, PinOperation> group = new LinkedHashMap<>();
     private boolean received;
+    private boolean postponed;
 
     SimulatedCrdt(SimulatedProcess process, PinStateComponent state) {
         super(process, state);
         trusted = new TrustedPeers(peer.id, listing(false, Set.of()));
         trusted.loadInvited(store());
-        records = new SimulatedRecordLog(store(), recordFeed);
+        Supplier<MemberAgreement> agreement = process.parts.of(MemberAgreement.class)::now;
+        records = new SimulatedRecordLog(store(), recordFeed, peer.id, this, agreement, process::hasJoined);
         exchange = (RecordExchange) cluster.recordLog;
         exchange.opened(peer, records);
         replica = new Replica(new ReplicaStorage(store(), state, state, codec));
         while (replica.hasPinsToAdopt()) {
             announce(replica.adopt());
         }
+        remote = new RemoteChanges(
+                replica,
+                new RemoteChanges.Context(
+                        process.executors.lane("consensus.crdt", 1024),
+                        () -> true,
+                        this,
+                        agreement,
+                        feed::synced,
+                        this::announce));
+        withheld = new WithheldUnpinsCheck(agreement, process.executors);
+        process.schedule(RECORD_MAINTENANCE, this::maintainRecords);
+    }
+
+    private void maintainRecords() {
+        if (records.settle() || postponed) {
+            postponed = false;
+            cluster.replicate();
+        }
+        process.schedule(RECORD_MAINTENANCE, this::maintainRecords);
+    }
+
+    /** Whether this peer fetches the nodes that another one announces. */
+    boolean admits(SimulatedPeer source) {
+        boolean admitted = remote.admits(source.id);
+        postponed |= !admitted;
+        return admitted;
+    }
+
+    @Override
+    public String digest() {
+        return remote.digest();
+    }
+
+    @Override
+    public boolean agreesWith(String digest) {
+        return remote.agreesWith(digest);
+    }
+
+    @Override
+    public String acceptedHistory() {
+        return Removals.encodeHeads(replica.heads().lastWritten());
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return withheld.problems(replica);
     }
 
     @Override
@@ -115,7 +175,7 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
         for (Cid cid : written.nodes()) {
             DagNode node = DagNode.parse(
                     cid.multihash(), store().get(Space.DAG, cid.multihash().bytes()));
-            cluster.pinLog.append(peer, other -> ((SimulatedCrdt) other).merge(node));
+            cluster.pinLog.append(peer, (other, source) -> ((SimulatedCrdt) other).merge(node, source));
         }
         feed.synced(written.changes());
     }
@@ -132,8 +192,8 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
         }
     }
 
-    private void merge(DagNode node) {
-        feed.synced(replica.merge(node, true).changes());
+    private void merge(DagNode node, SimulatedPeer source) {
+        feed.synced(remote.merge(node, source.id));
         feed.synced(replica.remoteRemovals().retract(!peer.follower));
         if (replica.operations().size() > 0) {
             announce(replica.flushLog());
@@ -152,6 +212,9 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
         RecordListener trust = (table, key) -> {
             if (TrustRecord.dependsOn(table)) {
                 trusted.loadInvited(store());
+            }
+            if (table.equals(TrustRecord.REMOVALS_TABLE)) {
+                remote.removalsChanged();
             }
         };
         return Stream.concat(Stream.of(trust), super.recordListeners().stream()).toList();

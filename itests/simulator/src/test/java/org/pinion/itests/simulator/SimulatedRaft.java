@@ -103,7 +103,7 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "timed out waiting for leader");
         }
         CompletableFuture<Void> applied = new CompletableFuture<>();
-        cluster.pinLog.append(null, other -> {
+        cluster.pinLog.append(null, (other, none) -> {
             entry.accept(other);
             if (other == this) {
                 process.schedule(Duration.ZERO, () -> applied.complete(null));

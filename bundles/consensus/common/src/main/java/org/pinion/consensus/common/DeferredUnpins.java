@@ -45,6 +45,14 @@ public final class DeferredUnpins {
         this.codec = codec;
     }
 
+    /** Whether a hold is left whose pin is not in the pin set again. */
+    public boolean hasUnpins() {
+        return !UnpinHolds.deferred(store, codec, null)
+                .filter(pin -> !pins.contains(pin.cid()))
+                .take(1)
+                .isEmpty();
+    }
+
     /**
      * Releases the next page of holds.
      *

@@ -117,6 +117,11 @@ public final class RecordRows {
         batch.put(Space.META, join(live ? LIVE : DELETED, change.name()), encode(change, sequence));
     }
 
+    /** Stages the removal of a record and its tombstone, as if it had never been written. */
+    public static void stageErasure(WriteBatch batch, byte[] name) {
+        batch.delete(Space.META, join(LIVE, name)).delete(Space.META, join(DELETED, name));
+    }
+
     /** Stages a change that needs no merging, as under Raft: a deletion leaves nothing. */
     public static void stage(WriteBatch batch, RecordChange change) {
         batch.delete(Space.META, ascii(CHANGE_LOG_MARK));

@@ -14,6 +14,7 @@
 package org.pinion.consensus.crdt;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,11 +40,14 @@ import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.gossip.HeadsTopic;
 import org.pinion.consensus.crdt.replica.PinOperation;
+import org.pinion.consensus.crdt.replica.RemoteChanges;
 import org.pinion.consensus.crdt.replica.Replica;
 import org.pinion.consensus.crdt.replica.ReplicaStorage;
+import org.pinion.consensus.crdt.replica.WithheldUnpinsCheck;
 import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.consensus.crdt.support.CrdtSettings;
 import org.pinion.consensus.crdt.support.FaultLog;
+import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.consensus.crdt.support.TrustedPeers;
 import org.pinion.consensus.crdt.transport.DagBlockstore;
 import org.pinion.consensus.crdt.transport.DagStream;
@@ -92,6 +96,8 @@ import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.toolkit.internal.MemberAgreement;
+import org.pinion.toolkit.internal.RemovalState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,6 +130,7 @@ public final class CrdtConsensus
                 TrustPolicy,
                 History,
                 NamedCluster,
+                RemovalState,
                 RecordListener,
                 ProblemSource,
                 FigureSource {
@@ -155,6 +162,8 @@ public final class CrdtConsensus
     private final Part<PinCodec> codec;
     private final Part<Monitor> monitor;
     private final Part<ClusterConfig> config;
+    private final Part<MemberAgreement> agreement;
+    private final WithheldUnpinsCheck withheld;
 
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile CrdtSettings settings;
@@ -204,6 +213,8 @@ public final class CrdtConsensus
         codec = parts.of(PinCodec.class);
         monitor = parts.of(Monitor.class);
         config = parts.of(ClusterConfig.class);
+        agreement = parts.of(MemberAgreement.class);
+        withheld = new WithheldUnpinsCheck(agreement::now, executors);
         topic = new HeadsTopic(network.pubsub(), settings.clusterName(), trust, faults);
         try {
             exchange = network.exchanges()
@@ -229,7 +240,9 @@ public final class CrdtConsensus
                         answers,
                         random,
                         faults,
-                        new LastingProblem(BEHIND, BEHIND_PATIENCE, executors)),
+                        new LastingProblem(BEHIND, BEHIND_PATIENCE, executors),
+                        trust,
+                        agreement::now),
                 settings);
         peer.configure(settings, false);
         DagStreamServer source = new DagStreamServer(datastore::now, streams, executors::nanoTime);
@@ -243,6 +256,7 @@ public final class CrdtConsensus
         compactionJobs =
                 interval -> new CompactionJob(new Parts(context), executors, peer, topic, interval, this::otherPeers);
         compactEvery(settings.compactionInterval());
+        parts.provide(RemovalState.class, this);
     }
 
     /** Replaces the job of automatic compaction; with zero there is none. */
@@ -385,7 +399,30 @@ public final class CrdtConsensus
 
     @Override
     public List<Problem> problems() {
-        return peer.problems();
+        List<Problem> problems = new ArrayList<>(peer.problems());
+        problems.addAll(withheld.problems(peer.replica()));
+        return problems;
+    }
+
+    @Override
+    public String digest() {
+        RemoteChanges remote = peer.remote();
+        return remote == null ? PENDING : remote.digest();
+    }
+
+    @Override
+    public boolean agreesWith(String digest) {
+        RemoteChanges remote = peer.remote();
+        return remote != null && remote.agreesWith(digest);
+    }
+
+    @Override
+    public String acceptedHistory() {
+        Replica replica = peer.replica();
+        if (replica == null) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "the pin set is not open yet; try again");
+        }
+        return Removals.encodeHeads(replica.heads().lastWritten());
     }
 
     @Override
@@ -447,6 +484,10 @@ public final class CrdtConsensus
         if (store != null) {
             trust.loadInvited(store);
             topic.trustChanged(peer::received);
+            RemoteChanges remote = peer.remote();
+            if (remote != null && table.equals(TrustRecord.REMOVALS_TABLE)) {
+                remote.removalsChanged();
+            }
         }
     }
 

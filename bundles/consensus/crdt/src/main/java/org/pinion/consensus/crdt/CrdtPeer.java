@@ -15,6 +15,7 @@ package org.pinion.consensus.crdt;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,15 +33,17 @@ import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.gossip.AnnouncementLimiter;
 import org.pinion.consensus.crdt.gossip.HeadsAnnouncer;
-import org.pinion.consensus.crdt.replica.CatchUpUnpins;
 import org.pinion.consensus.crdt.replica.PinOperation;
+import org.pinion.consensus.crdt.replica.RemoteChanges;
 import org.pinion.consensus.crdt.replica.Replica;
+import org.pinion.consensus.crdt.replica.SnapshotMerge;
 import org.pinion.consensus.crdt.store.DagHeads;
 import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.consensus.crdt.support.CrdtSettings;
 import org.pinion.consensus.crdt.support.FaultLog;
 import org.pinion.consensus.crdt.sync.DagFetcher;
 import org.pinion.consensus.crdt.sync.MergeTarget;
+import org.pinion.consensus.crdt.sync.PostponedHeads;
 import org.pinion.consensus.crdt.transport.DagStreamClient;
 import org.pinion.consensus.crdt.writes.LocalWrites;
 import org.pinion.ipld.multiformats.Cid;
@@ -48,12 +51,14 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchange;
 import org.pinion.libp2p.api.Topic;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.observations.Figure;
+import org.pinion.toolkit.internal.MemberAgreement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,10 +79,13 @@ final class CrdtPeer implements MergeTarget {
     private final BlockExchange exchange;
     private final HeadsAnnouncer announcer;
     private final DagFetcher fetcher;
+    private final PostponedHeads announcements;
     private final LocalWrites writes;
     private final AnnouncementLimiter limiter;
     private final RetractionTask retractions;
     private final ChangeFeed feed;
+    private final TrustPolicy trust;
+    private final Supplier<@Nullable MemberAgreement> agreement;
     private volatile CrdtSettings settings;
     private volatile boolean follower;
     private final LastingProblem lagProblem;
@@ -88,6 +96,7 @@ final class CrdtPeer implements MergeTarget {
     private final LongAdder merged = new LongAdder();
     private final AtomicReference<@Nullable CompactionTask> compacting = new AtomicReference<>();
     private volatile @Nullable Replica replica;
+    private volatile @Nullable RemoteChanges remote;
     private Cancellable rebroadcastTimer = () -> {};
     private Cancellable repairTimer = () -> {};
 
@@ -104,6 +113,8 @@ final class CrdtPeer implements MergeTarget {
      * @param random the source of jitter
      * @param faults logs recurring faults
      * @param late reports a problem when this peer lags behind for long
+     * @param trust the trusted peers
+     * @param agreement supplies that service, or null while it is absent
      */
     record Context(
             Lane lane,
@@ -115,19 +126,24 @@ final class CrdtPeer implements MergeTarget {
             Answers answers,
             RandomGenerator random,
             FaultLog faults,
-            LastingProblem late) {}
+            LastingProblem late,
+            TrustPolicy trust,
+            Supplier<@Nullable MemberAgreement> agreement) {}
 
     CrdtPeer(Context context, CrdtSettings settings) {
         this.settings = settings;
         lane = context.lane();
         faults = context.faults();
         lagProblem = context.late();
+        trust = context.trust();
+        agreement = context.agreement();
         feed = new ChangeFeed(context.listeners());
         exchange = context.exchange();
         announcer = new HeadsAnnouncer(lane, context.workers(), context.topic(), this::heads, context.random());
         limiter = new AnnouncementLimiter(faults);
         retractions = new RetractionTask(lane, this, () -> !follower, faults);
         fetcher = new DagFetcher(lane, exchange, context.downloads(), this, faults);
+        announcements = new PostponedHeads(lane, this::admits, fetcher::announced);
         writes = new LocalWrites(
                 lane, this::replica, () -> this.settings, feed, context.answers(), this::announceWritten, faults);
     }
@@ -196,9 +212,13 @@ final class CrdtPeer implements MergeTarget {
     void use(@Nullable Replica newReplica) {
         lane.assertInside();
         feed.synced(List.of()); // A datastore fsyncs when it is closed.
-        if (newReplica != null) {
-            deferUnpins(newReplica); // Before other threads can take the replica for caught up.
-        }
+        // It defers unpins before other threads can take the replica for caught up.
+        remote = newReplica == null
+                ? null
+                : new RemoteChanges(
+                        newReplica,
+                        new RemoteChanges.Context(
+                                lane, () -> newReplica == replica, trust, agreement, this::changed, this::restored));
         replica = newReplica;
         shownHeads = newReplica == null ? null : newReplica.heads();
         if (newReplica == null) {
@@ -277,11 +297,16 @@ final class CrdtPeer implements MergeTarget {
         boolean accepted = next(() -> {
             limiter.release(author);
             announcer.seen(heads);
-            fetcher.announced(author, heads);
+            announcements.announced(author, heads);
         });
         if (!accepted) {
             limiter.release(author);
         }
+    }
+
+    private boolean admits(PeerId author) {
+        RemoteChanges current = remote;
+        return current == null || current.admits(author);
     }
 
     /** Handles a peer that subscribed to the topic: it may need our heads, or have nodes that we lack. Thread-safe. */
@@ -293,17 +318,26 @@ final class CrdtPeer implements MergeTarget {
     }
 
     @Override
-    public void merge(Replica here, DagNode node, boolean announced) {
-        if (!here.unpins().isDeferring() && (!announced || !here.missing(node).isEmpty())) {
-            deferUnpins(here);
-        }
-        changed(here.merge(node, announced).changes());
+    public void merge(DagNode node, @Nullable PeerId announcer) {
+        changed(Objects.requireNonNull(remote).merge(node, announcer));
         retractions.scheduleIfPending();
         merged.increment();
     }
 
-    private void deferUnpins(Replica here) {
-        here.unpins().begin(new CatchUpUnpins.Context(lane, () -> here == replica, here::isComplete, this::changed));
+    @Override
+    public SnapshotMerge mergeSnapshot(PeerId source) {
+        return Objects.requireNonNull(remote).mergeSnapshot(source);
+    }
+
+    /** Returns what merges the changes of other peers, or null while there is no datastore. Thread-safe. */
+    @Nullable
+    RemoteChanges remote() {
+        return remote;
+    }
+
+    private void restored(Replica.Written pins) {
+        feed.synced(pins.changes());
+        announceWritten(pins);
     }
 
     @Override

@@ -14,24 +14,41 @@
 package org.pinion.consensus.crdt.records;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.toolkit.internal.MemberAgreement;
 
 /** Opens the real {@link RecordLog} to the simulator, which carries its pages without streams. */
 public final class SimulatedRecordLog {
     private final RecordLog log;
     private final RecordFeed feed;
 
-    public SimulatedRecordLog(Datastore store, RecordFeed feed) {
-        log = new RecordLog(store);
+    public SimulatedRecordLog(
+            Datastore store,
+            RecordFeed feed,
+            PeerId self,
+            TrustPolicy policy,
+            Supplier<MemberAgreement> agreement,
+            BooleanSupplier joined) {
+        log = new RecordLog(store, new RecordTrust(self, policy, agreement, joined));
         this.feed = feed;
     }
 
     public void write(RecordChange change, long nowMillis) {
         feed.changed(log.write(List.of(change), nowMillis));
+    }
+
+    /** Does what a peer does every few seconds, and returns whether there were provisional changes. */
+    public boolean settle() {
+        boolean any = log.hasProvisional();
+        log.settle(feed::changed);
+        return any;
     }
 
     /** Whether the log of another peer has changes that this one has not read. */
@@ -42,11 +59,11 @@ public final class SimulatedRecordLog {
     /** Merges the next page of another peer's log. If the disk refuses it, this merges its withdrawals and throws. */
     public void mergePage(PeerId id, SimulatedRecordLog source) {
         RecordProtocol.Page page = RecordProtocol.Page.decode(
-                source.log.pageAfter(log.positionIn(id)).encode());
+                source.log.pageAfter(log.positionIn(id)).encode(RecordProtocol.ID_WITH_ORIGINS));
         try {
             feed.changed(log.merge(id, page));
         } catch (ClusterException diskFull) {
-            feed.changed(log.mergeUrgent(page));
+            feed.changed(log.mergeUrgent(id, page));
             throw diskFull;
         }
     }

@@ -112,6 +112,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'trust-missing': {title: 'A writer is not trusted by PEER'},
   'crdt-history-pruned': {title: 'A peer of IPFS Cluster may lack pins', link: PEERS},
   'crdt-behind': {title: 'The pin set is out of date on PEER', link: PEERS},
+  'unpins-withheld': {title: 'Unpinned content waits for an absent member on PEER', link: PEERS},
   'raft-behind': {title: 'The pin set is out of date on PEER', link: PEERS},
   'oidc-admits-everybody': {title: 'PEER admits everybody with an account at a public issuer'},
   'oidc-unavailable': {title: 'PEER cannot reach the OpenID Connect issuer'},

@@ -15,7 +15,11 @@ package org.pinion.consensus.crdt.dag;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multibase;
 import org.pinion.ipld.multiformats.Multihash;
@@ -35,6 +39,13 @@ public record Delta(List<Element> elements, List<Element> tombstones, long prior
 
     public boolean isEmpty() {
         return elements.isEmpty() && tombstones.isEmpty();
+    }
+
+    /** The keys that this delta sets or removes. */
+    public Set<SetKey> keys() {
+        return Stream.concat(elements.stream(), tombstones.stream())
+                .map(element -> SetKey.of(element.key()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /**

@@ -53,6 +53,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordSync;
+import org.pinion.toolkit.internal.MemberAgreement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +86,7 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
     private final Part<TrustPolicy> trust;
     private final Part<NamedCluster> cluster;
     private final Part<ClusterConfig> config;
+    private final Part<MemberAgreement> agreement;
     private final PendingRecords pending;
     private final LastingProblem behind;
 
@@ -121,6 +123,7 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
         trust = parts.of(TrustPolicy.class);
         cluster = parts.of(NamedCluster.class);
         config = parts.of(ClusterConfig.class);
+        agreement = parts.of(MemberAgreement.class);
         Part<JoinState> join = parts.of(JoinState.class);
         join.listen(() -> awaitJoin(join.now()));
         awaitJoin(join.now());
@@ -185,7 +188,8 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
             return;
         }
         try {
-            RecordLog log = new RecordLog(now.store());
+            RecordLog log =
+                    new RecordLog(now.store(), new RecordTrust(host.id(), now.trust(), agreement::now, () -> joined));
             replica = new RecordReplica(
                     new RecordSession(lane, log, now.trust(), now.cluster().name(), executors::nanoTime, () -> joined),
                     host,

@@ -151,6 +151,7 @@ final class RecordReceiver {
         private Outcome outcome = Outcome.NONE;
         private String failure = "";
         private long lastEventNanos;
+        private int rewinds;
         /** Whether the peer has asked for records since the current stream was opened, so that its refusal may be outdated. */
         private boolean askedMeanwhile;
 
@@ -165,7 +166,7 @@ final class RecordReceiver {
         }
 
         void maintain() {
-            if (unwritten != null && merge(unwritten)) {
+            if (isOutdated() || (unwritten != null && merge(unwritten))) {
                 end(Outcome.NONE); // A new stream reads the pages after it again.
             }
             Duration backoff = outcome == Outcome.FAILED ? RETRY_AFTER_FAILURE : RETRY_AFTER_REFUSAL;
@@ -176,9 +177,15 @@ final class RecordReceiver {
             }
         }
 
+        private boolean isOutdated() {
+            return attempt != null && rewinds != session.log().rewinds();
+        }
+
         void connect() {
-            CompletionStage<Stream> opening = host.newStream(peer, List.of(RecordProtocol.ID));
+            CompletionStage<Stream> opening =
+                    host.newStream(peer, List.of(RecordProtocol.ID_WITH_ORIGINS, RecordProtocol.ID));
             attempt = opening;
+            rewinds = session.log().rewinds();
             askedMeanwhile = false;
             lastEventNanos = session.nanos().getAsLong();
             opening.whenComplete((stream, refused) -> session.lane().executeAlways(() -> {
@@ -215,6 +222,11 @@ final class RecordReceiver {
                 end(Outcome.NONE);
                 return null;
             }
+            if (isOutdated()) {
+                end(Outcome.NONE);
+                connect();
+                return null;
+            }
             if (message.length == 1 && message[0] != RecordProtocol.PAGE) {
                 end(message[0] == RecordProtocol.UNTRUSTED ? Outcome.UNTRUSTED : Outcome.OTHER_CLUSTER);
                 if (askedMeanwhile) {
@@ -229,7 +241,7 @@ final class RecordReceiver {
                     complete = true;
                 }
             } else {
-                onMerged.accept(session.log().mergeUrgent(page));
+                onMerged.accept(session.log().mergeUrgent(peer, page));
                 note(Outcome.FAILED);
             }
             return page.position();

@@ -49,6 +49,7 @@ final class RecordReplica {
         sender = new RecordSender(session);
         receiver = new RecordReceiver(session, host, this::changed);
         host.handle(RecordProtocol.ID, this::accept);
+        host.handle(RecordProtocol.ID_WITH_ORIGINS, this::accept);
         hostEvents = host.listen(new HostListener() {
             @Override
             public void peerIdentified(PeerInfo info) {
@@ -93,6 +94,7 @@ final class RecordReplica {
         if (closed) {
             return;
         }
+        session.log().settle(this::changed);
         if (receiver.maintain()) {
             timer = session.lane().schedule(MAINTENANCE_INTERVAL, this::maintainSoon);
         }
@@ -129,6 +131,7 @@ final class RecordReplica {
         timer.cancel();
         hostEvents.close();
         host.unhandle(RecordProtocol.ID);
+        host.unhandle(RecordProtocol.ID_WITH_ORIGINS);
         sender.close();
         receiver.close();
     }

@@ -106,7 +106,7 @@ final class RecordSender {
                 answered = true;
                 answeredNanos = session.nanos().getAsLong();
                 // A failed write also fails the pending read.
-                MessageWriter.write(stream, session.log().pageAfter(position).encode());
+                MessageWriter.write(stream, session.log().pageAfter(position).encode(stream.protocol()));
             }
         }
 

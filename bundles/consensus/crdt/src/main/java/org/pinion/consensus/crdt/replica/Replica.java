@@ -35,11 +35,13 @@ import org.pinion.consensus.crdt.store.DagHeads;
 import org.pinion.consensus.crdt.store.DeltaMerge;
 import org.pinion.consensus.crdt.store.MissingNodes;
 import org.pinion.consensus.crdt.store.OperationLog;
+import org.pinion.consensus.crdt.store.ProvisionalNodes;
 import org.pinion.consensus.crdt.store.PrunedNodes;
 import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.consensus.crdt.store.StoredSet;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.PinVersions;
@@ -75,6 +77,7 @@ public final class Replica {
     private final VersionedPins versions;
     private final LocalRemovals removals;
     private final RemoteRemovals remoteRemovals;
+    private final ProvisionalNodes provisional;
     /** The purpose of the change in progress. */
     private Purpose purpose = Purpose.RECORDS;
 
@@ -128,6 +131,7 @@ public final class Replica {
         }
         pruned = new PrunedNodes(store, CrdtRows.PRUNED);
         set = new StoredSet(store, pruned);
+        provisional = new ProvisionalNodes(store, set);
         heads = DagHeads.load(store);
         operations = OperationLog.load(store);
         updates = new PinUpdates(storage, set, operations);
@@ -150,6 +154,10 @@ public final class Replica {
         return remoteRemovals;
     }
 
+    ProvisionalNodes provisional() {
+        return provisional;
+    }
+
     public DagHeads heads() {
         return heads;
     }
@@ -158,7 +166,7 @@ public final class Replica {
         return operations;
     }
 
-    /** Returns true if a node was merged, whether it is stored or pruned. */
+    /** Returns true if a node was merged, whether it is stored or pruned. Thread-safe. */
     public boolean has(Multihash block) {
         return store.contains(Space.DAG, block.bytes()) || pruned.contains(block);
     }
@@ -282,6 +290,7 @@ public final class Replica {
             writer.discarded();
             try {
                 operations.reload();
+                provisional.reload();
             } catch (RuntimeException again) {
                 e.addSuppressed(again);
             }
@@ -325,18 +334,23 @@ public final class Replica {
      * @param announced true if a peer announced it as a head, false if it was wanted
      */
     public Merged merge(DagNode node, boolean announced) {
+        return merge(node, announced, null);
+    }
+
+    /** As {@link #merge(DagNode, boolean)}, for a head that is provisional unless {@code source} is null. Its missing ancestors are too. */
+    Merged merge(DagNode node, boolean announced, @Nullable PeerId source) {
         SnapshotMerge running = snapshotMerge;
         boolean isTaken = running != null && running.covers(node.hash());
         return isTaken || !justWanted.contains(node.hash()) && has(node.hash())
                 ? new Merged(List.of(), List.of())
-                : withRollback(unpins.mergeMode(), purpose(node), () -> mergeNew(node, announced));
+                : withRollback(unpins.mergeMode(), purpose(node), () -> mergeNew(node, announced, source));
     }
 
     private static Purpose purpose(DagNode node) {
         return node.delta().tombstones().isEmpty() ? Purpose.RECORDS : Purpose.MAKING_ROOM;
     }
 
-    private Merged mergeNew(DagNode node, boolean announced) {
+    private Merged mergeNew(DagNode node, boolean announced, @Nullable PeerId announcer) {
         Multihash block = node.hash();
         WriteBatch batch = new WriteBatch();
         List<PinChange> changes = new ArrayList<>();
@@ -363,6 +377,10 @@ public final class Replica {
         List<Cid> wanted = missing(node);
         wanted.forEach(below -> batch.put(Space.META, CrdtRows.wanted(below.multihash()), CrdtRows.NOTHING));
         node.parents().forEach(parent -> heads.remove(batch, parent.multihash()));
+        PeerId source = announcer == null ? provisional.sourceOf(block) : announcer;
+        if (source != null) {
+            provisional.stage(batch, source, node, wanted);
+        }
         write(batch, Durability.LATER);
         versions.reportConflicts(contested, changes);
         justWanted.remove(block);
@@ -395,7 +413,12 @@ public final class Replica {
 
     /** Starts merging another peer's snapshot. */
     public SnapshotMerge snapshotMerge() {
-        SnapshotMerge started = new SnapshotMerge(this, updates, versions, removals);
+        return snapshotMerge(null);
+    }
+
+    /** As {@link #snapshotMerge()}, for changes that are provisional unless {@code source} is null. */
+    SnapshotMerge snapshotMerge(@Nullable PeerId source) {
+        SnapshotMerge started = new SnapshotMerge(this, updates, versions, removals, source);
         snapshotMerge = started;
         return started;
     }

@@ -42,6 +42,7 @@ import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.consensus.crdt.store.StoredSet;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -71,12 +72,19 @@ public final class SnapshotMerge {
     private final PinUpdates updates;
     private final VersionedPins versions;
     private final LocalRemovals removals;
+    private final @Nullable PeerId provisionalSource;
     /** The nodes that the other peer has pruned. */
     private final PrunedNodes remotePruned;
     /** The key after the last compared element, without its row prefix. */
     private byte[] reached = {};
 
-    SnapshotMerge(Replica replica, PinUpdates updates, VersionedPins versions, LocalRemovals removals) {
+    SnapshotMerge(
+            Replica replica,
+            PinUpdates updates,
+            VersionedPins versions,
+            LocalRemovals removals,
+            @Nullable PeerId provisionalSource) {
+        this.provisionalSource = provisionalSource;
         this.replica = replica;
         store = replica.store();
         set = replica.set();
@@ -289,6 +297,9 @@ public final class SnapshotMerge {
                     }
                     if (!Objects.equals(best, before)) {
                         winners.put(key, Optional.ofNullable(best));
+                        if (provisionalSource != null) {
+                            replica.provisional().stage(batch, provisionalSource, key);
+                        }
                     }
                 }
                 StoredSet.stage(batch, winners);

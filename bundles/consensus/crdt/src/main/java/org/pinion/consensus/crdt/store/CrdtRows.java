@@ -46,6 +46,9 @@ import org.pinion.spi.flow.Cursor;
  *           consensus/crdt/a/ key    the key's text                       its amendments may have outlived an unpin
  *           consensus/crdt/adopted   CID bytes                            imported pins up to this CID are in the DAG
  *           consensus/crdt/dirty     mh                     nodes after this key may link to missing ones
+ *           consensus/crdt/digest    text                                 the removals of peers that are carried out
+ *           consensus/crdt/restored  CID bytes                            the last node that undid a removed peer's changes
+ *           consensus/crdt/provisional/                                   see {@link ProvisionalNodes}
  *           consensus/crdt/version   01, 02                               this layout; 01: without f, g and v
  * </pre>
  *
@@ -67,6 +70,8 @@ public final class CrdtRows {
     public static final byte[] AMENDED = ascii("consensus/crdt/a/");
     public static final byte[] ADOPTED = ascii("consensus/crdt/adopted");
     public static final byte[] DIRTY = ascii("consensus/crdt/dirty");
+    public static final byte[] ACKNOWLEDGED_REMOVALS = ascii("consensus/crdt/digest");
+    public static final byte[] LAST_RESTORATION = ascii("consensus/crdt/restored");
     public static final byte[] VERSION = ascii("consensus/crdt/version");
     public static final byte[] BASE_VERSION = {1};
     /**

@@ -39,6 +39,7 @@ public final class DagHeads {
 
     private volatile int count;
     private volatile long highest;
+    private volatile List<Multihash> shown = List.of();
 
     private DagHeads() {}
 
@@ -54,6 +55,7 @@ public final class DagHeads {
 
     private void count() {
         count = written.size();
+        shown = List.copyOf(written.keySet());
         highest = maxHeight();
     }
 
@@ -65,6 +67,11 @@ public final class DagHeads {
     /** Returns {@link #maxHeight} as of the last written batch. Thread-safe. */
     public long highest() {
         return highest;
+    }
+
+    /** Returns {@link #cids} as of the last written batch. Thread-safe. */
+    public List<Cid> lastWritten() {
+        return shown.stream().map(DagNode::cidOf).toList();
     }
 
     /** Returns the CIDs of the heads, sorted by their bytes. */

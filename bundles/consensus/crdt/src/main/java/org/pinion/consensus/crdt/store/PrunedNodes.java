@@ -28,7 +28,7 @@ import org.pinion.spi.flow.Cursor;
 
 /**
  * The set of nodes that were merged and then pruned, stored as 8 bytes of each hash. With a million entries, the
- * probability that a new node is mistaken for a pruned one is about 1 in 10^13. Not thread-safe.
+ * probability that a new node is mistaken for a pruned one is about 1 in 10^13. Only lookups are thread-safe.
  */
 public final class PrunedNodes {
     private static final int BUCKET_BYTES = 2;
@@ -38,7 +38,7 @@ public final class PrunedNodes {
 
     private final Datastore store;
     private final byte kind;
-    private boolean any;
+    private volatile boolean any;
 
     /** Opens the set that is stored under the row prefix {@code kind}. */
     public PrunedNodes(Datastore store, byte kind) {

@@ -30,6 +30,7 @@ import org.pinion.common.BoundedMap;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.replica.Replica;
+import org.pinion.consensus.crdt.replica.SnapshotMerge;
 import org.pinion.consensus.crdt.support.FaultLog;
 import org.pinion.consensus.crdt.support.FaultLog.Fault;
 import org.pinion.consensus.crdt.transport.DagStream;
@@ -121,6 +122,11 @@ public final class DagFetcher {
     /** Handles the effects of a snapshot. */
     private final class SnapshotListener implements SnapshotCatchUp.Listener {
         @Override
+        public SnapshotMerge begin(PeerId source) {
+            return target.mergeSnapshot(source);
+        }
+
+        @Override
         public void changed(List<PinChange> changes) {
             target.changed(changes);
         }
@@ -161,7 +167,7 @@ public final class DagFetcher {
         @Override
         public boolean merge(Replica replica, DagNode node) {
             try {
-                target.merge(replica, node, false);
+                target.merge(node, null);
                 exchange.haveNewBlock(node.cid());
                 overdue.remove(node.hash());
                 return true;
@@ -372,7 +378,7 @@ public final class DagFetcher {
             if (!catchUp.isPossible(entry.origin())) {
                 pump(); // Fetch the links while this node is being merged.
             }
-            target.merge(replica, node, announced);
+            target.merge(node, announced ? entry.origin().orElseThrow() : null);
             exchange.haveNewBlock(cid);
             if (overdue.remove(cid.multihash())) {
                 retries = 0;

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.replica.Replica;
+import org.pinion.consensus.crdt.replica.SnapshotMerge;
+import org.pinion.ipld.multiformats.PeerId;
 
 /** Merges the nodes that a {@link DagFetcher} has fetched. */
 public interface MergeTarget {
@@ -29,9 +31,13 @@ public interface MergeTarget {
     /**
      * Merges a node.
      *
+     * @param announcer the peer that announced it as a head; null if it was wanted
      * @throws RuntimeException if the datastore fails
      */
-    void merge(Replica replica, DagNode node, boolean announced);
+    void merge(DagNode node, @Nullable PeerId announcer);
+
+    /** Starts merging the snapshot of a peer. */
+    SnapshotMerge mergeSnapshot(PeerId source);
 
     /** Receives the pin changes that a snapshot caused. */
     void changed(List<PinChange> changes);

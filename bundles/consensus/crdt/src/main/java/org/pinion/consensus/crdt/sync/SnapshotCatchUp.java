@@ -46,6 +46,9 @@ final class SnapshotCatchUp {
 
     /** Receives the effects of a snapshot. */
     interface Listener {
+        /** Starts the merge, when the first rows have arrived. */
+        SnapshotMerge begin(PeerId source);
+
         /** Receives pin changes that are not durable yet. */
         void changed(List<PinChange> changes);
 
@@ -117,7 +120,7 @@ final class SnapshotCatchUp {
                 return;
             }
             try {
-                SnapshotMerge now = intake == null ? replica.snapshotMerge() : intake;
+                SnapshotMerge now = intake == null ? owner.begin(peer) : intake;
                 intake = now;
                 owner.changed(now.merge(rows));
             } catch (IllegalArgumentException e) {

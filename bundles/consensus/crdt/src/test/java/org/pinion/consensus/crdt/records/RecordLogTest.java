@@ -19,13 +19,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.MemoryStore;
 import org.pinion.consensus.crdt.TestPeer;
+import org.pinion.consensus.crdt.support.TrustedPeers;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
@@ -37,8 +40,28 @@ class RecordLogTest {
 
     private final MemoryStore diskA = new MemoryStore();
     private final MemoryStore diskB = new MemoryStore();
-    private final RecordLog a = new RecordLog(diskA);
-    private final RecordLog b = new RecordLog(diskB);
+    private final RecordLog a = open(diskA);
+    private final RecordLog b = open(diskB);
+
+    /** A log on a peer that trusts everybody, so that all changes are final. */
+    private static RecordLog open(Datastore disk) {
+        PeerId self = TestPeer.newId();
+        return new RecordLog(
+                disk,
+                new RecordTrust(
+                        self,
+                        new TrustedPeers(self, TestPeer.settings(Map.of("trusted.peers", "*"))),
+                        () -> null,
+                        () -> true));
+    }
+
+    /** A log on a peer that trusts {@link #A} and {@link #B}, and has not heard the other members. */
+    private static RecordLog openUncertain(Datastore disk) {
+        PeerId self = TestPeer.newId();
+        TrustedPeers trust = new TrustedPeers(self, TestPeer.settings(Map.of("trusted.peers", self.toString())));
+        List.of(A, B).forEach(trust::trust);
+        return new RecordLog(disk, new RecordTrust(self, trust, () -> null, () -> true));
+    }
 
     private static RecordChange change(String key, @Nullable String value) {
         return new RecordChange("t", key, value == null ? null : value.getBytes(StandardCharsets.UTF_8), 0);
@@ -46,8 +69,8 @@ class RecordLogTest {
 
     /** Returns the keys that were sent. */
     private static List<String> copy(RecordLog from, PeerId source, RecordLog to) {
-        RecordProtocol.Page page =
-                RecordProtocol.Page.decode(from.pageAfter(to.positionIn(source)).encode());
+        RecordProtocol.Page page = RecordProtocol.Page.decode(
+                from.pageAfter(to.positionIn(source)).encode(RecordProtocol.ID_WITH_ORIGINS));
         to.merge(source, page);
         return page.changes().stream().map(RecordChange::key).toList();
     }
@@ -63,9 +86,9 @@ class RecordLogTest {
         a.write(List.of(change("x", "1"), change("y", "1"), change("x", "2")), 1);
         assertThat(copy(a, A, b)).containsExactly("y", "x");
 
-        RecordLog restarted = new RecordLog(diskA);
+        RecordLog restarted = open(diskA);
         restarted.write(List.of(change("z", "1")), 1);
-        assertThat(copy(restarted, A, new RecordLog(diskB))).containsExactly("z");
+        assertThat(copy(restarted, A, open(diskB))).containsExactly("z");
     }
 
     @Test
@@ -97,7 +120,7 @@ class RecordLogTest {
         a.write(List.of(change("lost", "1"), change("lost too", "1")), 1);
         copy(a, A, b);
 
-        RecordLog restored = new RecordLog(backup);
+        RecordLog restored = open(backup);
         restored.write(List.of(change("new", "1")), 1);
         assertThat(copy(restored, A, b)).containsExactly("new");
         copy(b, B, restored);
@@ -112,7 +135,7 @@ class RecordLogTest {
         RecordRows.stage(imported, change("kept", "old"));
         diskA.write(imported, Durability.SYNC);
 
-        RecordLog opened = new RecordLog(diskA);
+        RecordLog opened = open(diskA);
         copy(opened, A, b);
         copy(b, B, opened);
         assertThat(value(diskB, "kept")).isEqualTo("old");
@@ -129,10 +152,65 @@ class RecordLogTest {
         assertThat(copy(a, A, b)).containsExactly("x");
     }
 
+    private static RecordChange removalOf(PeerId peer) {
+        return new RecordChange(TrustRecord.REMOVALS_TABLE, peer + " 1", new byte[0], 0);
+    }
+
+    @Test
+    void aRemovalRevertsTheProvisionalChangesAlsoAfterARestart() {
+        MemoryStore disk = new MemoryStore();
+        RecordLog returned = openUncertain(disk);
+        returned.write(List.of(change("x", "final")), 1);
+        a.write(List.of(change("x", "void"), change("y", "void")), 2);
+        copy(a, A, returned);
+        assertThat(value(disk, "x")).isEqualTo("void");
+
+        b.write(List.of(removalOf(A)), 3);
+        RecordLog restarted = openUncertain(disk);
+        copy(b, B, restarted);
+
+        assertThat(value(disk, "x")).isEqualTo("final");
+        assertThat(RecordRows.find(disk, change("y", null).name())).isNull();
+        assertThat(restarted.positionIn(B)).isEqualTo(LogPosition.START);
+        assertThat(restarted.rewinds()).isOne();
+    }
+
+    @Test
+    void aPeerThatRemovesAnotherKeepsWhatItHasAcceptedFromIt() {
+        MemoryStore disk = new MemoryStore();
+        RecordLog remover = openUncertain(disk);
+        a.write(List.of(change("x", "accepted")), 1);
+        copy(a, A, remover);
+
+        remover.write(List.of(removalOf(A)), 2);
+        remover.settle(reverted -> {});
+
+        assertThat(value(disk, "x")).isEqualTo("accepted");
+        assertThat(remover.pageAfter(LogPosition.START).entries()).allMatch(entry -> entry.origin() == null);
+    }
+
+    @Test
+    void onlyAReaderThatKnowsOriginsIsSentThem() {
+        RecordLog relay = openUncertain(new MemoryStore());
+        a.write(List.of(change("x", "1")), 1);
+        copy(a, A, relay);
+        relay.write(List.of(change("own", "1")), 1);
+        RecordProtocol.Page page = relay.pageAfter(LogPosition.START);
+
+        assertThat(RecordProtocol.Page.decode(page.encode(RecordProtocol.ID_WITH_ORIGINS))
+                        .entries())
+                .extracting(RecordProtocol.Entry::origin)
+                .containsExactly(A, null);
+        assertThat(page.encode(RecordProtocol.ID)[0]).isEqualTo(RecordProtocol.PAGE);
+        assertThat(RecordProtocol.Page.decode(page.encode(RecordProtocol.ID)).changes())
+                .extracting(RecordChange::key)
+                .containsExactly("x", "own");
+    }
+
     @Test
     void aTruncatedPageIsRefused() {
         a.write(List.of(change("x", "value")), 1);
-        byte[] page = a.pageAfter(LogPosition.START).encode();
+        byte[] page = a.pageAfter(LogPosition.START).encode(RecordProtocol.ID);
         for (int length = 0; length < page.length; length++) {
             byte[] cut = Arrays.copyOf(page, length);
             if (length != 1 + LogPosition.BYTES) {

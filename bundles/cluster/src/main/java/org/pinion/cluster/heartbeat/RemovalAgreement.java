@@ -1,0 +1,130 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.heartbeat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.Alert;
+import org.pinion.spi.Metric;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.monitor.MetricListener;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.placement.ReplicaController;
+import org.pinion.toolkit.internal.MemberAgreement;
+import org.pinion.toolkit.internal.RemovalState;
+
+/** Compares the digests of removals in the pings of the members with this peer's own. Any thread. */
+final class RemovalAgreement implements MemberAgreement, MetricListener, AlertListener {
+    private final MemberList members;
+    private final Part<RemovalState> removals;
+    private final Part<Consensus> consensus;
+    private final Part<ClusterConfig> config;
+    private final Part<ReplicaController> controller;
+    private final Runnable ping;
+
+    /** The digest in each writer's last ping. It is empty for a peer of release 0.1.0, which has none. */
+    private final Map<PeerId, String> announced = new ConcurrentHashMap<>();
+
+    RemovalAgreement(LocalPeer peer, MemberList members, Runnable ping) {
+        this.members = members;
+        this.ping = ping;
+        removals = peer.part(RemovalState.class);
+        consensus = peer.part(Consensus.class);
+        config = peer.part(ClusterConfig.class);
+        controller = peer.part(ReplicaController.class);
+    }
+
+    @Override
+    public void received(Metric metric) {
+        if (!metric.name().equals("ping") || !members.isTrusted(metric.peer())) {
+            return;
+        }
+        MemberProfile profile = PingValue.parse(metric.value()).profile();
+        if (profile.role() == MemberProfile.Role.WRITER && !members.trustsEverybody()) {
+            announced.put(metric.peer(), profile.removals());
+        } else {
+            announced.remove(metric.peer());
+        }
+    }
+
+    /** A peer that hears nobody may be the one that is cut off, so it is treated like one that was off. */
+    @Override
+    public void alert(Alert alert) {
+        if (alert.metric().name().equals("ping") && writers().stream().noneMatch(members::isAlive)) {
+            announced.clear();
+        }
+    }
+
+    @Override
+    public String offeredBy(PeerId peer) {
+        if (!members.isAlive(peer)) {
+            announced.remove(peer);
+        }
+        return applies() && members.isAnnouncedWriter(peer) ? announced.getOrDefault(peer, RemovalState.PENDING) : "";
+    }
+
+    @Override
+    public boolean isComplete() {
+        return !applies()
+                || (members.isUpToDate()
+                        && !isPending()
+                        && writers().stream().allMatch(peer -> agrees(peer) && members.isAlive(peer)));
+    }
+
+    @Override
+    public List<PeerId> awaited() {
+        return applies() ? writers().stream().filter(peer -> !agrees(peer)).toList() : List.of();
+    }
+
+    @Override
+    public boolean allowsDeletion() {
+        return !applies() || (!isPending() && awaited().isEmpty());
+    }
+
+    @Override
+    public void digestChanged() {
+        ping.run();
+    }
+
+    private boolean applies() {
+        ClusterConfig own = config.now();
+        return (consensus.now() == null || removals.now() != null)
+                && !members.trustsEverybody()
+                && (own == null || !own.settings().followerMode());
+    }
+
+    /** Only a peer of Pinion can remove another. */
+    private List<PeerId> writers() {
+        ReplicaController states = controller.now();
+        return members.possibleWriters().stream()
+                .filter(peer -> members.isAnnouncedWriter(peer) && (states == null || !states.isRetired(peer)))
+                .toList();
+    }
+
+    private boolean agrees(PeerId peer) {
+        String theirs = announced.getOrDefault(peer, RemovalState.PENDING);
+        RemovalState own = removals.now();
+        return theirs.isEmpty() || (own != null && own.agreesWith(theirs));
+    }
+
+    private boolean isPending() {
+        RemovalState own = removals.now();
+        return own == null || own.digest().equals(RemovalState.PENDING);
+    }
+}

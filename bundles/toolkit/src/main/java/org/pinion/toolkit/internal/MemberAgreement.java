@@ -1,0 +1,52 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.toolkit.internal;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.ipld.multiformats.PeerId;
+
+/**
+ * Tells from the pings whether another member of a CRDT cluster may have removed a peer without this one's knowledge, or may not know of a
+ * removal. Under Raft, under {@code trusted_peers: ["*"]} and on a follower there is no such member. Any thread; may block on the disk.
+ *
+ * @spec bundles/consensus/crdt/README.md "Removed peers"
+ */
+@ProviderType
+public interface MemberAgreement {
+    /** Whether every other member is online and {@linkplain RemovalState#agreesWith agrees} with this peer. */
+    boolean isComplete();
+
+    /** The members that have not been heard to agree since this peer started or was last alone. Nothing is deleted for others until they have. */
+    List<PeerId> awaited();
+
+    /** Whether deletions that this peer's own clients have not asked for may go ahead. */
+    boolean allowsDeletion();
+
+    /** As {@link #allowsDeletion()}, but false while the service is absent. */
+    static boolean allowsDeletion(@Nullable MemberAgreement service) {
+        return service != null && service.allowsDeletion();
+    }
+
+    /**
+     * Reports that a peer offers changes of the pin set. If it counts as offline, it is awaited until its next ping.
+     *
+     * @return the digest in its last ping, or {@link RemovalState#PENDING} if there is none yet; empty if it is no member that has a digest
+     */
+    String offeredBy(PeerId peer);
+
+    /** Announces a new digest of this peer at once. */
+    void digestChanged();
+}
