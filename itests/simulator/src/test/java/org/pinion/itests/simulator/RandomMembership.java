@@ -61,6 +61,9 @@ final class RandomMembership {
     /** The peers that have written since the start of their removal. */
     private final Set<SimulatedPeer> unheard = new HashSet<>();
 
+    /** The processes that ran when the last removal was acknowledged. */
+    private final Set<SimulatedProcess> runningAtRemoval = new HashSet<>();
+
     /** The peer that is to be removed, until all members know that it was. */
     private SimulatedPeer leaving;
 
@@ -121,14 +124,25 @@ final class RandomMembership {
                                     : ClusterException.of(failure).getMessage()) + ": peers rm " + peer);
                     if (failure == null) {
                         removed.putIfAbsent(peer, at);
+                        runningAtRemoval.clear();
+                        cluster.peers.stream()
+                                .filter(SimulatedPeer::isUp)
+                                .forEach(member -> runningAtRemoval.add(member.process()));
                     }
                 }),
                 at.process());
     }
 
-    /** Whether all members know of a peer's removal, so that its commands must have no effect. */
+    /** Whether a peer's commands must have no effect: each member knows of its removal, or has been off since. */
     boolean isRemoved(SimulatedPeer peer) {
-        return cluster.former.contains(peer);
+        return cluster.former.contains(peer)
+                || (removed.containsKey(peer)
+                        && cluster.mode == SimulatedCluster.Mode.CRDT
+                        && cluster.members().stream()
+                                .allMatch(member -> member == peer
+                                        || knowsOfRemoval(member, peer)
+                                        || !member.isUp()
+                                        || !runningAtRemoval.contains(member.process())));
     }
 
     /** Whether a peer's drain belongs to its removal. */
@@ -144,11 +158,8 @@ final class RandomMembership {
         }
     }
 
-    /** Lets a removed peer write a record and unpin, while all members know of its removal. */
+    /** Lets a removed peer write a record and unpin. */
     void writeAsOutsider(SimulatedPeer peer, Cid cid) {
-        if (!behind.isEmpty()) {
-            return;
-        }
         log.accept(peer + ", which was removed, writes a record and unpins " + TrackerFakes.number(cid));
         unheard.add(peer);
         var unusedRecord =
@@ -156,19 +167,18 @@ final class RandomMembership {
         var unusedUnpin = peer.process().call(() -> peer.pin(cid).map(peer.get(Consensus.class)::logUnpin));
     }
 
-    /**
-     * A cluster survives the loss of a disk if another member has its state. A removal is not lost with the disk of its author. Under CRDT,
-     * a member that has not heard of a removal passes on what the removed peer has written, so that case is left out.
-     */
+    /** A cluster survives the loss of a disk if another member has its state. A removal is not lost with the disk of its author. */
     boolean mayLoseDiskOf(SimulatedPeer peer) {
-        return leaving == null
-                && (unheard.isEmpty() || cluster.mode == SimulatedCluster.Mode.RAFT)
-                && !cluster.former.contains(peer)
-                && hasOtherSources(peer);
+        return leaving == null && !cluster.former.contains(peer) && hasOtherSources(peer);
     }
 
     private boolean hasOtherSources(SimulatedPeer peer) {
         return cluster.members().stream().anyMatch(other -> other != peer && !behind.contains(other));
+    }
+
+    /** Whether a peer's disk may lack what all members once had. */
+    boolean isBehind(SimulatedPeer peer) {
+        return behind.contains(peer);
     }
 
     void diskReplaced(SimulatedPeer peer) {
@@ -194,7 +204,12 @@ final class RandomMembership {
                 boolean knew =
                         (member == remover && !behind.contains(member)) || (converged && cluster.former.contains(peer));
                 if (member != peer && knew) {
-                    assertThat(knowsOfRemoval(member, peer))
+                    assertThat(
+                                    cluster.mode == SimulatedCluster.Mode.RAFT
+                                            ? !member.get(PeerNames.class)
+                                                    .members()
+                                                    .contains(peer.id)
+                                            : knowsOfRemoval(member, peer))
                             .as("%s is removed at %s", peer, member)
                             .isTrue();
                     assertThat(member.get(ClusterRecords.class).get(OUTSIDERS, peer.toString()))
@@ -231,6 +246,12 @@ final class RandomMembership {
                 }
             }
         }
+        // A removed peer that still runs must not be listed either.
+        for (Instant end = cluster.in(LIMIT); !removed.isEmpty() && !listsAreRight(); wait.run()) {
+            assertThat(cluster.now())
+                    .as("the member lists without %s", removed.keySet())
+                    .isBefore(end);
+        }
         wait.run();
         for (SimulatedPeer peer : List.copyOf(removed.keySet())) {
             if (cluster.lost.contains(peer) || unheard.contains(peer) || cluster.loop.random.nextBoolean()) {
@@ -239,6 +260,12 @@ final class RandomMembership {
                 readmit(peer);
             }
         }
+    }
+
+    private boolean listsAreRight() {
+        return cluster.open().stream()
+                .flatMap(member -> member.get(PeerNames.class).members().stream())
+                .noneMatch(id -> removed.containsKey(cluster.peer(id)));
     }
 
     private boolean isRemoving() {

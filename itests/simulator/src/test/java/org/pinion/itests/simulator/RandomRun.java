@@ -86,6 +86,7 @@ final class RandomRun {
     private final RandomMembership membership;
     private final RandomPolicy policy;
     private final RandomDisks disks;
+    private final RandomRevocations revocations;
     private final ClusterInvariants invariants;
     private final int peers;
 
@@ -107,6 +108,7 @@ final class RandomRun {
         maxCopies = peers < 4 ? 2 : 3;
         membership = new RandomMembership(cluster, model, maxCopies, this::log);
         disks = new RandomDisks(cluster, model, membership, this::log);
+        revocations = new RandomRevocations(cluster, membership, this::log);
         invariants = new ClusterInvariants(cluster, CIDS);
         policy = new RandomPolicy(cluster, this::log);
         inAMonth = cluster.in(MONTH);
@@ -154,6 +156,7 @@ final class RandomRun {
                         this::restore,
                         this::maintain,
                         policy::change,
+                        revocations::revoke,
                         this::referenceWrites,
                         faults::inject,
                         faults::inject)
@@ -165,7 +168,12 @@ final class RandomRun {
         if (random.nextInt(6) == 0) {
             // Members that were away meet peers that have joined or were removed meanwhile.
             kinds = List.of(
-                    this::operatorClaims, membership::change, membership::change, faults::interrupt, disks::change);
+                    this::operatorClaims,
+                    revocations::revoke,
+                    membership::change,
+                    membership::change,
+                    faults::interrupt,
+                    disks::change);
         }
         int longPause = random.nextInt(STEPS * 10);
         for (int step = 0; step < STEPS; step++) {
@@ -209,10 +217,11 @@ final class RandomRun {
         membership.check();
         model.check();
         invariants.check();
+        revocations.check();
     }
 
     private void awaitHealing() {
-        Instant deadline = cluster.in(Duration.ofMinutes(45));
+        Instant deadline = cluster.in(Duration.ofMinutes(15));
         endDrainsAndTrash();
         while (true) {
             endDrainsAndTrash();
@@ -223,6 +232,7 @@ final class RandomRun {
                 checkUsersLists();
                 membership.checkHealed();
                 policy.checkHealed();
+                revocations.checkHealed();
                 return;
             } catch (AssertionError e) {
                 if (cluster.now().isAfter(deadline)) {
