@@ -43,7 +43,7 @@ import org.pinion.spi.consensus.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 
-class DagCompactionTest {
+public class DagCompactionTest {
     @Test
     void noPinIsLostOrComesBackWhoeverCompactsAndWhoeverComesLate() {
         for (int seed = 0; seed < (Boolean.getBoolean("pinion.long") ? 20_000 : 150); seed++) {
@@ -233,7 +233,7 @@ class DagCompactionTest {
         }
     }
 
-    static List<Row> rows(TestReplica source) {
+    public static List<Row> rows(TestReplica source) {
         List<Row> rows = new ArrayList<>();
         try (SnapshotRows snapshot = source.replica.snapshot()) {
             snapshot.writeTo(row -> rows.add(SnapshotRows.decode(SnapshotRows.encode(row))));
@@ -253,7 +253,7 @@ class DagCompactionTest {
         }
     }
 
-    static void compact(TestReplica peer, int keep) {
+    public static void compact(TestReplica peer, int keep) {
         tidy(peer, "", node -> {});
         DagCompaction compaction = new DagCompaction(peer.replica, keep, false);
         while (compaction.step()) {}
