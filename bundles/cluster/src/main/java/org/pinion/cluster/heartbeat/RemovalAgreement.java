@@ -89,7 +89,11 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
 
     @Override
     public List<PeerId> awaited() {
-        return applies() ? writers().stream().filter(peer -> !agrees(peer)).toList() : List.of();
+        return applies()
+                ? writers().stream()
+                        .filter(peer -> !agrees(peer) && !isTakenOut(peer))
+                        .toList()
+                : List.of();
     }
 
     @Override
@@ -115,6 +119,12 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
         return members.possibleWriters().stream()
                 .filter(peer -> members.isAnnouncedWriter(peer) && (states == null || !states.isRetired(peer)))
                 .toList();
+    }
+
+    /** An operator has drained the member and stopped it, perhaps for weeks. */
+    private boolean isTakenOut(PeerId peer) {
+        ReplicaController states = controller.now();
+        return states != null && states.isLeaving(peer) && !members.isAlive(peer);
     }
 
     private boolean agrees(PeerId peer) {

@@ -335,6 +335,21 @@ class RemovalStandsTest {
     }
 
     @Test
+    void aMemberThatWasDrainedAndStoppedDelaysNoUnpin() {
+        SimulatedPeer drained = join(remover);
+        remover.operator().lines("PeerDrain", "peer=" + drained.id);
+        cluster.settle();
+        drained.kill();
+        away.start();
+        cluster.settle();
+
+        remover.operator().unpin(CID);
+        cluster.settle();
+
+        assertThat(away.node.copies).isEmpty();
+    }
+
+    @Test
     void survivorsShareTheirChangesAtOnceAndDeleteOnceTheLostMemberIsRemoved() {
         Cid added = TrackerFakes.cid(2);
         removed = join(remover);
