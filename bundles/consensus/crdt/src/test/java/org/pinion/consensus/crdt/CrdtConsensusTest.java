@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -238,9 +239,13 @@ class CrdtConsensusTest {
         assertThat(restarted.names()).containsValue("more");
     }
 
+    /** The write-ahead log comes last, because no crash leaves it shorter than the other files say that it was synced. */
     private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.sorted().toList()) {
+            for (Path file : files.sorted(
+                            Comparator.comparing((Path one) -> one.toString().endsWith(".log"))
+                                    .thenComparing(Comparator.naturalOrder()))
+                    .toList()) {
                 if (Files.exists(file)) {
                     Files.copy(file, to.resolve(from.relativize(file).toString()));
                 }
