@@ -112,10 +112,21 @@ class FollowTest {
 
             server.stop(0);
             peer.stop();
-            assertThat(socket()).doesNotExist();
+
             assertThat(follow(CLUSTER, "list").expectSuccess()).isEqualTo("offline              " + cid + " picture\n");
             try (ForeignProcess running = run()) {
-                awaitApi(running);
+                // The killed run has left its socket, and its lines in the log.
+                Await.until(
+                        "the API is there again",
+                        LIMIT,
+                        () -> running.log()
+                                                .lines()
+                                                .filter(line -> line.contains("RESTAPI (HTTP)"))
+                                                .count()
+                                        > 1
+                                ? ""
+                                : "not yet",
+                        running::log);
                 awaitListed("pinned               " + cid + " picture", running);
                 assertThat(follow(CLUSTER).expectSuccess()).contains("failed retrieving configuration source (" + url);
                 assertThat(follow(CLUSTER, "leave").err()).contains("someone else has the lock");

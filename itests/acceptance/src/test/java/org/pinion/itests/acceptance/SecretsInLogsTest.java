@@ -196,6 +196,7 @@ class SecretsInLogsTest {
     }
 
     private void restoreABackup() throws Exception {
+        keep(ctl("secrets", "rotate-recovery"));
         String secret = keep(ctl("secret", "recovery"));
         keep(shell("cluster:secret-recovery"));
         String backup = folder.resolve("backup").toString();
