@@ -184,7 +184,7 @@ class CtlProxyTest {
     void anApiWithTlsIsReachedThroughATunnel() throws IOException {
         Map<String, String> environment = with("HTTPS_PROXY", address(USER));
         Program.Result id = ctl(environment, "--host", far(secure), "--https", "--no-check-certificate", "id");
-        assertThat(id.expectSuccess()).isEqualTo(direct("id").expectSuccess()).contains(secure.id());
+        assertThat(IdOutput.of(id)).isEqualTo(IdOutput.of(direct("id"))).contains(secure.id());
         assertThat(proxy.requests()).containsExactly("CONNECT " + NAME + ":" + secure.apiPort() + " HTTP/1.1");
         assertThat(proxy.firstTunnelledByte()).as("a record of a TLS handshake").isEqualTo(22);
 
@@ -228,8 +228,9 @@ class CtlProxyTest {
     @Test
     void anApiWithoutTlsIsAskedForByTheProxy() {
         Map<String, String> environment = with("HTTP_PROXY", address(USER), "HTTPS_PROXY", "http://127.0.0.1:1");
-        assertThat(ctl(environment, "--host", far(plain), "id").expectSuccess())
-                .isEqualTo(plain.ctl("id").expectSuccess());
+        assertThat(IdOutput.of(ctl(environment, "--host", far(plain), "id")))
+                .isEqualTo(IdOutput.of(plain.ctl("id")))
+                .contains(plain.id());
         assertThat(proxy.requests()).containsExactly("GET http://" + NAME + ":" + plain.apiPort() + "/id HTTP/1.1");
     }
 

@@ -137,12 +137,11 @@ class CtlTest {
 
     @Test
     void theAnswerIsTheSameOverTcpUnixSocketsAndLibp2p() {
-        String id = peer.ctl("id").expectSuccess();
-        assertThat(at("/unix" + folder.resolve("api.sock"), "id").expectSuccess())
-                .isEqualTo(id);
-        assertThat(at(libp2p, "id").expectSuccess()).isEqualTo(id);
+        String id = IdOutput.of(peer.ctl("id"));
+        assertThat(IdOutput.of(at("/unix" + folder.resolve("api.sock"), "id"))).isEqualTo(id);
+        assertThat(IdOutput.of(at(libp2p, "id"))).isEqualTo(id);
         String closed = "/ip4/127.0.0.1/tcp/" + TestPeer.freePort();
-        assertThat(at(closed + "," + libp2p, "id").expectSuccess()).isEqualTo(id);
+        assertThat(IdOutput.of(at(closed + "," + libp2p, "id"))).isEqualTo(id);
     }
 
     @Test

@@ -90,21 +90,16 @@ class FollowTest {
                     folder.resolve("followed").resolve(CLUSTER).resolve("local.json"),
                     "{\"ipfs_connector\": {\"embedded\": {\"listen_multiaddresses\": [\"/ip4/127.0.0.1/tcp/0\"]}}}");
             try (ForeignProcess running = run()) {
-                Path socket = awaitApi(running);
+                Path socket = folder.resolve("followed").resolve(CLUSTER).resolve("api-socket");
+                // An earlier "list" would open the store itself, and the start would find the folder locked.
+                Await.until("the API is there", LIMIT, () -> Files.exists(socket) ? "" : "no socket", running::log);
                 assertThat(fetched).as("one start asks once").hasValue(1);
                 awaitListed("pinned               " + cid + " picture", running);
                 assertThat(follow(CLUSTER).expectSuccess())
                         .contains("Config source URL: Available (" + url + ")")
                         .contains("Cluster Peer online: true", "IPFS peer online: true");
                 Program.Result refused = Program.ours(
-                        Map.of(),
-                        folder,
-                        "ipfs-cluster-ctl",
-                        "--host",
-                        "/unix" + folder.resolve("followed").resolve(CLUSTER).resolve("api-socket"),
-                        "pin",
-                        "rm",
-                        cid);
+                        Map.of(), folder, "ipfs-cluster-ctl", "--host", "/unix" + socket, "pin", "rm", cid);
                 assertThat(refused.out()).contains("this peer is configured to be in follower mode");
                 assertOnlyTheVolunteerCollectsGarbage(peer, socket, running);
                 running.kill();
@@ -137,16 +132,6 @@ class FollowTest {
         } finally {
             server.stop(0);
         }
-    }
-
-    /** An earlier "list" would read the configuration and the store itself, and the start would find the folder locked. */
-    private Path awaitApi(ForeignProcess running) {
-        Await.until("the API is there", LIMIT, () -> Files.exists(socket()) ? "" : "no socket", running::log);
-        return socket();
-    }
-
-    private Path socket() {
-        return folder.resolve("followed").resolve(CLUSTER).resolve("api-socket");
     }
 
     private void assertOnlyTheVolunteerCollectsGarbage(TestPeer owner, Path socket, ForeignProcess running)

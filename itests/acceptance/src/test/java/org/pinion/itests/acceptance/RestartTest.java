@@ -57,6 +57,9 @@ class RestartTest {
     private static final int PINS = 2_000;
     private static final int CLIENTS = 8;
 
+    /** Automatic retries need minutes to reach this number, so within {@link #LIMIT} only recoveries do. */
+    private static final int MANY_ATTEMPTS = 6;
+
     private ServerSocket taken;
     private JsonNode shippedTracker;
     private TestPeer peer;
@@ -144,8 +147,7 @@ class RestartTest {
                     .contains(NOBODY_HAS);
             assertThat(peer.ctl("status", "--filter", "pinned").expectSuccess()).doesNotContain(NOBODY_HAS);
 
-            peer.ctl("recover", NOBODY_HAS).expectSuccess();
-            awaitAttempts(2);
+            recoverManyTimes();
         } finally {
             peer.ctl("pin", "rm", "--no-status", NOBODY_HAS).expectSuccess();
         }
@@ -157,6 +159,7 @@ class RestartTest {
         NodeContent pinned = NodeContent.add(peer, "pinned under the first tracker", "--wait");
         peer.ctl("pin", "add", "--no-status", NOBODY_HAS).expectSuccess();
         awaitAttempts(1);
+        recoverManyTimes();
         assertThat(peer.stop()).isZero();
         assertThat(peer.folder().resolve("service.json")).content().contains("future_key");
 
@@ -164,7 +167,7 @@ class RestartTest {
         peer.start();
 
         TestCluster.of(List.of(peer)).awaitStatus(peer, pinned.cid(), "pinned", 1);
-        awaitAttempts(2);
+        awaitAttempts(MANY_ATTEMPTS + 1);
     }
 
     @Test
@@ -206,6 +209,14 @@ class RestartTest {
         return peer.ctlJson("status", NOBODY_HAS).path("peer_map").elements().next();
     }
 
+    private void recoverManyTimes() {
+        for (int attempts = 2; attempts <= MANY_ATTEMPTS; attempts++) {
+            peer.ctl("recover", NOBODY_HAS).expectSuccess();
+            awaitAttempts(attempts);
+        }
+    }
+
+    /** Automatic retries may have added further attempts. */
     private void awaitAttempts(int attempts) {
         Await.until(
                 "pin_error after attempt " + attempts,
@@ -213,7 +224,7 @@ class RestartTest {
                 () -> {
                     JsonNode status = only();
                     boolean there = status.path("status").asText().equals("pin_error")
-                            && status.path("attempt_count").asInt() == attempts;
+                            && status.path("attempt_count").asInt() >= attempts;
                     return there ? "" : status.toString();
                 },
                 peer::log);
