@@ -61,10 +61,13 @@ final class OnlyCopies {
         assertThat(node(peer, "cat?offline=true&arg=" + garbage).status()).isNotEqualTo(200);
         assertThat(byHolder).containsKey(peer);
         for (NodeContent copy : byHolder.getOrDefault(peer, List.of())) {
-            assertThat(node(peer, "cat?offline=true&arg=" + copy.cid()).body())
-                    .as(peer::log)
-                    .isEqualTo(copy.text());
+            assertThat(readStored(peer, copy)).as(peer::log).isEqualTo(copy.text());
         }
+    }
+
+    /** Reads content from a peer's own blocks, without asking other nodes. */
+    static String readStored(TestPeer peer, NodeContent content) throws IOException, InterruptedException {
+        return node(peer, "cat?offline=true&arg=" + content.cid()).body();
     }
 
     static void awaitNodePin(TestPeer peer, String cid, boolean pinned) {

@@ -118,6 +118,7 @@ class RemovedPeerTest {
         await(b, "/users", "mallory");
         await(b, "/pins/" + content.cid(), "unpinned");
         b.ctl("ipfs", "gc", "--local").expectSuccess();
+        assertThat(OnlyCopies.readStored(b, content)).isEqualTo(content.text());
 
         a.start();
         await(b, "/records/tables/distrusted-peers", c.id());

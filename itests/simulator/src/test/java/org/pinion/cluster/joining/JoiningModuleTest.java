@@ -27,7 +27,7 @@ import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.consensus.JoinState;
 import org.pinion.toolkit.internal.TrustTables;
 
-/** Who is admitted, and when a peer has joined.  */
+/** Who is admitted, and when a peer has joined. */
 class JoiningModuleTest {
     private SimulatedCluster cluster;
 
@@ -73,12 +73,11 @@ class JoiningModuleTest {
 
         assertThat(tables(replacement).peers())
                 .isEqualTo(Map.of(founder.id, true, removed.id, false, replacement.id, true));
+        assertThat(founder.audited).extracting(AuditEntry::action).startsWith("PeerAdmitted", "PeerAdmitted");
         // Either member, or both at once, may see the follower.
-        assertThat(Stream.of(founder, replacement).flatMap(member -> member.audited.stream()))
+        assertThat(Stream.concat(founder.audited.stream().skip(2), replacement.audited.stream()))
                 .extracting(AuditEntry::action)
-                .containsOnly("PeerAdmitted", "AdmissionEnded")
-                .filteredOn("PeerAdmitted"::equals)
-                .hasSize(2);
+                .containsOnly("AdmissionEnded");
     }
 
     @Test
