@@ -21,8 +21,12 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.simulator.Feature;
+import org.pinion.itests.simulator.PeerImage;
 import org.pinion.itests.simulator.SimulatedClient;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
@@ -65,6 +69,58 @@ class QuotasTest extends RequestsFixture {
         Cursor<?> publish = beginPublish(third, bytes);
         publish.next();
         crash(third, third.afterRecordWrite, () -> drain(publish));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFolderThatWasSavedDuringAWriteDoesNotEndTheAcknowledgedRequest(boolean hasRequest) {
+        setQuota("alice", ANY, 1, ANY);
+        AtomicReference<PeerImage> saved = new AtomicReference<>();
+        (hasRequest ? a.machine().beforePinWrite : a.machine().beforeRecordWrite)
+                .add(() -> saved.set(PeerImage.of(a.machine())));
+        now(a.as(ALICE).pin(pin(1, o -> o.replication(2, 2))));
+        cluster.settle();
+
+        saved.get().restore();
+        cluster.partition(0);
+        a.machine().start();
+        cluster.settle();
+        cluster.partition();
+        cluster.settle();
+
+        assertThat(b.as(ALICE).get(cid(1))).isPresent();
+        assertThat(cluster.content.holders(cid(1))).containsExactly(0, 1);
+        assertThat(new RequestRows(a.machine().process().parts).openWrites()).isEmpty();
+    }
+
+    @Test
+    void aRequestThatACrashInterruptedEndsIfItExceedsTheQuota() {
+        setQuota("alice", ANY, 1, ANY);
+        crash(a.machine(), a.machine().beforePinWrite, () -> a.as(ALICE).pin(pin(1)));
+        b.stopBundle();
+        cluster.settle();
+        a.machine().features.remove(Feature.REQUESTS);
+        a.machine().start();
+        cluster.settle();
+        setQuota("alice", ANY, 0, ANY);
+
+        a.startBundle();
+        cluster.settle();
+
+        assertThat(a.usage("alice")).isEqualTo(Usage.NONE);
+        assertThat(a.has(1)).isFalse();
+    }
+
+    @Test
+    void theNoteOfARequestThatWasNeverWrittenIsDropped() {
+        setQuota("alice", ANY, 1, ANY);
+        crash(a.machine(), a.machine().beforeRecordWrite, () -> a.as(ALICE).pin(pin(1)));
+        a.machine().start();
+        RequestRows rows = new RequestRows(a.machine().process().parts);
+        cluster.settle();
+        assertThat(rows.openWrites()).hasSize(1);
+
+        cluster.runUntil(Duration.ofMinutes(10), () -> rows.openWrites().isEmpty());
     }
 
     @Test

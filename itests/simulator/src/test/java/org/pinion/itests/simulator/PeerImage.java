@@ -32,7 +32,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /** A copy of all that a machine stores, as a snapshot of its file system gives. */
-record PeerImage(
+public record PeerImage(
         SimulatedPeer peer,
         Map<Space, List<Datastore.Row>> rows,
         BitSet applied,
@@ -41,7 +41,7 @@ record PeerImage(
         Map<Path, byte[]> files) {
     private static final byte[] FIRST_KEY = {};
 
-    static PeerImage of(SimulatedPeer peer) {
+    public static PeerImage of(SimulatedPeer peer) {
         Map<Space, List<Datastore.Row>> rows = new EnumMap<>(Space.class);
         for (Space space : Space.values()) {
             rows.put(space, SimulatedCluster.drain(peer.disk.scan(space, FIRST_KEY, null)));
@@ -73,7 +73,7 @@ record PeerImage(
     }
 
     /** Kills the peer, and replaces all that it stores. */
-    void restore() {
+    public void restore() {
         peer.kill();
         WriteBatch batch = new WriteBatch();
         for (Space space : Space.values()) {

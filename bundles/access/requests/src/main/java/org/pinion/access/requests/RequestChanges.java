@@ -381,7 +381,7 @@ final class RequestChanges {
 
     private void undo(Request request, RuntimeException cause) {
         try {
-            rows.beginWrite(request.key());
+            rows.failWrite(request.key());
             records.end(List.of(request));
             rows.endWrite(request.key());
             reconcileOrLeave(request.cid());

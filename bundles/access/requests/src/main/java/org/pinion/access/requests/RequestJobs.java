@@ -18,11 +18,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.pinion.common.Backoff;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -35,15 +32,12 @@ import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The jobs that index requests, complete interrupted writes and check changed requests. They have no timer while the cluster has no
  * requests. The listeners never block.
  */
 final class RequestJobs implements StatusListener {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.access.requests");
 
     /** A change is left alone this long, because the peer that made it is normally about to complete it. */
     private static final Duration SETTLE = Duration.ofSeconds(2);
@@ -75,7 +69,7 @@ final class RequestJobs implements StatusListener {
         sizes = new RequestSizeJobs(services, changes);
         due = new KeyQueue<>(services.executors(), MAX_DUE);
         checking = services.job("requests.changes", JobScope.EVERY_PEER).build(this::checkDue);
-        recovery = services.job("requests.recovery", JobScope.EVERY_PEER).build(run -> completeInterruptedWrites());
+        recovery = services.job("requests.recovery", JobScope.EVERY_PEER).build(new InterruptedWriteJob(services));
         review = services.job("requests.review", JobScope.EVERY_PEER).build(new RequestReviewJob(services));
         Part<?>[] sources = {parts.of(Datastore.class), records.storage(), parts.of(PinCodec.class)};
         Stream.of(sources).forEach(part -> part.listen(indexer::missedChanges));
@@ -140,41 +134,6 @@ final class RequestJobs implements StatusListener {
             sizes.wake();
         }
         return Next.IDLE;
-    }
-
-    /** Completes the writes that a crash or a lost quorum has interrupted on this peer. */
-    private Next completeInterruptedWrites() {
-        List<String> open = services.rows().openWrites();
-        for (String key : open) {
-            Cid cid = Request.cidOf(key);
-            if (services.isReady() && !pins.isLocked(cid)) {
-                pins.locked(cid, () -> services.rows().isWriteOpen(key) && complete(cid, key));
-            }
-        }
-        return open.isEmpty() ? Next.IDLE : RequestServices.POLL;
-    }
-
-    /** Pins a request that was written, unless it turns out to exceed the quota. */
-    private boolean complete(Cid cid, String key) {
-        Pin stored = pins.stored(cid);
-        Request request = records.of(cid).stream()
-                .filter(one -> one.key().equals(key))
-                .findFirst()
-                .orElse(null);
-        if (request == null) {
-            records.cancel(cid, Request.versionOf(key));
-        } else if (stored == null || !OwnerMarks.of(stored).listed().contains(request.ownerId())) {
-            indexer.applyPending();
-            try {
-                services.quotas().checkIndexed(request);
-                pins.claim(request, request.pin(), List.of(), List.of());
-            } catch (ClusterException e) {
-                LOG.debug("the interrupted request {} ends", key, e);
-                records.end(List.of(request));
-            }
-        }
-        services.rows().endWrite(key);
-        return true;
     }
 
     private Next checkDue(JobRun run) {

@@ -47,7 +47,7 @@ import org.pinion.spi.state.PinCodec;
  *                   f USER 0 KEY                unfinished
  *                   p USER 0 KEY                waiting for a size, to be checked or released
  *                   u USER                    = usage
- *                   i KEY                       written here, but perhaps not pinned yet
+ *                   i KEY                       written here, but perhaps not pinned yet; = 1 if its caller got an error
  *                   r second CID                to be reviewed at that time
  *                   l READER                  = see {@link ChangeLogs}
  * </pre>
@@ -65,6 +65,7 @@ final class RequestRows {
     static final char ALL = 'k';
 
     private static final byte[] EMPTY = new byte[0];
+    private static final byte[] FAILED = {1};
 
     private final Part<Datastore> store;
     private final Part<PinCodec> codec;
@@ -238,6 +239,15 @@ final class RequestRows {
     /** Notes that a request is about to be written. The note reaches the disk no later than the record does. */
     void beginWrite(String key) {
         write(new WriteBatch(Purpose.RECORDS).put(Space.META, key('i', key), EMPTY), Map.of());
+    }
+
+    /** Notes that the caller of a write gets an error, so that its request has to end. */
+    void failWrite(String key) {
+        write(new WriteBatch(Purpose.RECORDS).put(Space.META, key('i', key), FAILED), Map.of());
+    }
+
+    boolean hasWriteFailed(String key) {
+        return Arrays.equals(store.get().get(Space.META, key('i', key)), FAILED);
     }
 
     void endWrite(String key) {
