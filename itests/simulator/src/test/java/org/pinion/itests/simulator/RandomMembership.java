@@ -162,6 +162,7 @@ final class RandomMembership {
     void writeAsOutsider(SimulatedPeer peer, Cid cid) {
         log.accept(peer + ", which was removed, writes a record and unpins " + TrackerFakes.number(cid));
         unheard.add(peer);
+        peer.isOutsider = true;
         var unusedRecord =
                 peer.process().call(() -> peer.get(ClusterRecords.class).put(OUTSIDERS, peer.toString(), new byte[0]));
         var unusedUnpin = peer.process().call(() -> peer.pin(cid).map(peer.get(Consensus.class)::logUnpin));
@@ -197,7 +198,7 @@ final class RandomMembership {
         }
         boolean converged = cluster.isConverged();
         if (converged) {
-            behind.clear();
+            behind.removeAll(cluster.open());
         }
         removed.forEach((peer, remover) -> {
             for (SimulatedPeer member : cluster.open()) {

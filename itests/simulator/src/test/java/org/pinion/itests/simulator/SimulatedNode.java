@@ -153,7 +153,10 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
     @Override
     public CompletableFuture<Void> unpin(Cid cid) {
         return respond(() -> {
-            if (pins.remove(cid) != null && copies.remove(cid) && !peer.cluster.former.contains(peer)) {
+            if (pins.remove(cid) != null
+                    && copies.remove(cid)
+                    && !peer.isOutsider
+                    && !peer.cluster.former.contains(peer)) {
                 peer.cluster.loop.schedule(Duration.ZERO, () -> content.onDeletion.accept(cid));
             }
             return null;

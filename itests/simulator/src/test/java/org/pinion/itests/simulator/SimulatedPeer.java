@@ -113,6 +113,9 @@ public final class SimulatedPeer {
     /** The changes of {@link SimulatedCluster#pinLog} that are on its disk. */
     final BitSet applied = new BitSet();
 
+    /** Whether it has written after its removal. Its copies then no longer count. */
+    boolean isOutsider;
+
     private SimulatedProcess process;
 
     SimulatedPeer(SimulatedCluster cluster, int index) {
