@@ -39,6 +39,7 @@ record PolicyRow(String section, Map<String, String> values, Map<String, String>
     /** It uses the reserve, because a shorter retention frees space. */
     static final Table<PolicyRow> TABLE = Table.of(ClusterPolicy.TABLE, RowCodec.json(PolicyRow.class))
             .withPolicy(new TablePolicy(TablePolicy.Restore.REPLACE, true))
+            .holdingSealedValues()
             .unreadableAs(key -> UNREADABLE);
 
     /** Needs the sealer only if the entry has secrets. */

@@ -114,6 +114,11 @@ final class PolicySync implements ClusterPolicy, ProblemSource, SealedValues {
     }
 
     @Override
+    public String table() {
+        return ClusterPolicy.TABLE;
+    }
+
+    @Override
     public int reseal() {
         return exclusively(() -> {
             int left = 0;

@@ -119,6 +119,11 @@ final class SealingJob implements SealedValues {
     }
 
     @Override
+    public String table() {
+        return WebhookRow.TABLE.name();
+    }
+
+    @Override
     public int reseal() {
         List<WebhookRow> sealed =
                 services.rows().stream().filter(WebhookRow::isSealed).toList();
@@ -143,7 +148,7 @@ final class SealingJob implements SealedValues {
 
     /** Stores a copy from another peer. Blocks on the disk. */
     void keep(WebhookProtocol.Copy copy) {
-        String lines = WebhookTarget.parseUrl(copy.url()) + "\n" + copy.secret();
+        String lines = WebhookRow.urlAndSecret(WebhookTarget.parseUrl(copy.url()), copy.secret());
         if (services.targets().unwritable().isPresent()
                 || services.copies().ids(MAX_COPIES).size() == MAX_COPIES) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "this peer takes no copy of a webhook now");
@@ -195,18 +200,28 @@ final class SealingJob implements SealedValues {
             Survey survey = survey();
             unsealIfNeeded(sealed, survey);
             if (!plain.isEmpty() && survey.unknown.isEmpty() && obstacle(survey).isEmpty()) {
+                List<PeerId> needingCopies = withoutSealingSecret(survey.takingCopies(true));
                 for (WebhookRow row : plain) {
-                    services.open(row)
-                            .ifPresent(target -> handOver(target, withoutSealingSecret(survey.takingCopies(true))));
+                    services.open(row).ifPresent(target -> handOver(target, needingCopies));
                     rewrite(row, this::seal, survey);
                 }
             }
-            for (WebhookRow row : sealed) {
-                services.open(row)
-                        .ifPresent(target -> handOver(target, withoutSealingSecret(survey.lockedOutOf(row, true))));
-            }
+            handOverMissing(sealed, survey);
         }
         return Next.after(INTERVAL);
+    }
+
+    private void handOverMissing(List<WebhookRow> sealed, Survey survey) {
+        List<PeerId> needingCopies = withoutSealingSecret(sealed.stream()
+                .flatMap(row -> survey.lockedOutOf(row, true).stream())
+                .distinct()
+                .toList());
+        for (WebhookRow row : sealed) {
+            List<PeerId> peers = survey.lockedOutOf(row, true).stream()
+                    .filter(needingCopies::contains)
+                    .toList();
+            services.open(row).ifPresent(target -> handOver(target, peers));
+        }
     }
 
     private void unsealIfNeeded(List<WebhookRow> sealed, Survey survey) {

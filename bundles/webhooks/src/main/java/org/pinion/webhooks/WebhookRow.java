@@ -13,6 +13,7 @@
  */
 package org.pinion.webhooks;
 
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.pinion.toolkit.table.Table;
  */
 record WebhookRow(String name, String id, long createdMillis, List<String> events, String url, String secret) {
     static final Table<WebhookRow> TABLE = Table.of("webhooks", RowCodec.text(WebhookRow::encode, WebhookRow::decode))
+            .holdingSealedValues()
             .skipUnreadable();
 
     private static final String SEALED = "sealed";
@@ -58,7 +60,11 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
 
     /** The two lines that are sealed. */
     static String urlAndSecret(WebhookTarget target) {
-        return target.url() + "\n" + target.secret();
+        return urlAndSecret(target.url(), target.secret());
+    }
+
+    static String urlAndSecret(URI url, String secret) {
+        return url + "\n" + secret;
     }
 
     private static String context(String name, String id) {

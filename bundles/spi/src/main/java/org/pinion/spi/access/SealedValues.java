@@ -18,6 +18,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 /** A bundle that stores the results of a {@link Sealer} registers this service, to take part in a rotation of the recovery secret. Any thread. */
 @ConsumerType
 public interface SealedValues {
+    /** The name of the table in the cluster records that has the values. */
+    String table();
+
     /**
      * Opens each stored value, seals it again and stores that, so that the former recovery secret no longer opens it. A value that this
      * peer cannot open stays as it is. Blocks until the writes are durable.

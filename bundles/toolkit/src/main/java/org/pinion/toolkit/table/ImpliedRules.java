@@ -30,9 +30,9 @@ final class ImpliedRules {
             invited-peers WITHDRAWAL reserve value:trusted:add_missing:false
             job-pauses SKIP reserve
             members SKIP reserve
-            names REPLACE key:+head+-:add_missing:true key:+status+-:skip:false restored-by-bundle
+            names REPLACE key:+head+-:add_missing:true key:+status+-:skip:false restored-by-bundle sealed
             peer-states SKIP reserve
-            policy REPLACE reserve
+            policy REPLACE reserve sealed
             rebalance SKIP
             removed-members SKIP reserve
             repair SKIP reserve
@@ -43,6 +43,7 @@ final class ImpliedRules {
             token-uses ADD_MISSING
             tokens REPLACE credentials
             user-unpins REPLACE reserve
+            webhooks REPLACE sealed
             webhooks-disabled SKIP
             """;
 

@@ -102,6 +102,14 @@ public final class Table<R> {
         return declare(known -> known.withTrait(TableRules.CREDENTIALS));
     }
 
+    /**
+     * This table, whose rows may have values from a {@link org.pinion.spi.access.Sealer}. Once it has a row, the recovery secret is rotated
+     * only at a peer that has a {@link org.pinion.spi.access.SealedValues} for it.
+     */
+    public Table<R> holdingSealedValues() {
+        return declare(known -> known.withTrait(TableRules.SEALED));
+    }
+
     /** This table, whose bundle takes part in a restore. A peer without the bundle says that its restore is incomplete. */
     public Table<R> restoredByItsBundle() {
         return declare(known -> known.withTrait(TableRules.RESTORED_BY_BUNDLE));

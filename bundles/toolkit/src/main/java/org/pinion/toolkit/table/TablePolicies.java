@@ -57,6 +57,11 @@ public final class TablePolicies {
         return rules(table).traits().contains(TableRules.CREDENTIALS);
     }
 
+    /** Whether a table has declared {@link Table#holdingSealedValues}. */
+    public boolean holdsSealedValues(String table) {
+        return rules(table).traits().contains(TableRules.SEALED);
+    }
+
     /** Whether a table has declared {@link Table#restoredByItsBundle}. */
     public boolean isRestoredByItsBundle(String table) {
         return rules(table).traits().contains(TableRules.RESTORED_BY_BUNDLE);

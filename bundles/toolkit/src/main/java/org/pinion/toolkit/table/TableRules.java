@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 record TableRules(TablePolicy policy, List<RowPolicy> exceptions, List<String> traits) {
     static final TableRules DEFAULT = new TableRules(TablePolicy.DEFAULT, List.of(), List.of());
     static final String CREDENTIALS = "credentials";
+    static final String SEALED = "sealed";
     static final String RESTORED_BY_BUNDLE = "restored-by-bundle";
     static final String GUARD = "guard:";
     private static final String RESERVE = "reserve";

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.common.RecoverySecrets;
+import org.pinion.itests.simulator.Feature;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -204,6 +205,18 @@ class SealingTest {
         return SimulatedCluster.drain(cluster.peer(0).get(ClusterRecords.class).scan("names", "")).stream()
                 .map(row -> new String(row.value(), StandardCharsets.ISO_8859_1))
                 .collect(Collectors.joining());
+    }
+
+    @Test
+    void aRotationIsRefusedAtAPeerThatCannotSealEveryValueAgain() {
+        start(SimulatedCluster.Mode.CRDT, 2);
+        cluster.peer(0).operator().lines("NamePublish", "name=site", "cid=" + TrackerFakes.cid(1));
+        String secret = recovery(0, "secret");
+        cluster.peer(0).process().stop(Feature.NAMES);
+
+        assertThatThrownBy(() -> rotate(0)).hasMessageContainingAll("not rotated", "names");
+        assertThat(recovery(0, "secret")).isEqualTo(secret);
+        assertThat(rotate(1)).isNotEqualTo(secret);
     }
 
     @Test

@@ -142,10 +142,7 @@ public final class NamesComponent {
                 ProblemSource.class,
                 () -> jobs.ifBuilt().map(NameJobs::problems).orElse(List.of()));
         parts.provide(RestoreRule.class, new NameRestore(store));
-        parts.provide(SealedValues.class, () -> {
-            store.readAll();
-            return store.all().stream().mapToInt(signer::reseal).sum();
-        });
+        parts.provide(SealedValues.class, new SealedKeys(store, signer));
         signer.answer();
         peers.answer(() -> jobs.ifBuilt().map(NameJobs::isWorking).orElseGet(follower::isEligible));
         parts.provide(EndpointProvider.class, new Dormant<>(() -> endpoints(self, publisher))::get);

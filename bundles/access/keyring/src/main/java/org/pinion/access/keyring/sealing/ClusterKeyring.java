@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
@@ -37,6 +38,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.Keyring;
+import org.pinion.toolkit.table.DeclaredTables;
 import org.pinion.toolkit.text.ReportTexts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,7 @@ final class ClusterKeyring implements Sealer, Keyring {
     private final SecretRecords records;
     private final SecretExchange exchange;
     private final Part<PeerNames> members;
+    private final DeclaredTables<String> sealedTables;
 
     ClusterKeyring(PeerId self, SealingSecrets secrets, SecretRecords records, SecretExchange exchange, Parts parts) {
         this.self = self;
@@ -62,6 +65,8 @@ final class ClusterKeyring implements Sealer, Keyring {
         this.records = records;
         this.exchange = exchange;
         members = parts.of(PeerNames.class);
+        sealedTables = new DeclaredTables<>(
+                parts, (policies, table) -> Optional.of(table).filter(policies::holdsSealedValues));
     }
 
     /** The secret that seals new values, which is also the recovery secret. It is generated if no member hands one over. */
@@ -183,6 +188,15 @@ final class ClusterKeyring implements Sealer, Keyring {
         records.table().unwritable().ifPresent(reason -> {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "the recovery secret was not rotated: " + reason);
         });
+        Set<String> unserved = new TreeSet<>(sealedTables.inUse());
+        values.forEach(service -> unserved.remove(service.table()));
+        if (!unserved.isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "the recovery secret was not rotated, because this peer does not run the bundle for the sealed values in the records \""
+                            + String.join("\", \"", unserved)
+                            + "\"; start that bundle, or run the command at a peer that has it");
+        }
         exchange();
         List<PeerId> unready = exchange.unableToRotate();
         if (!unready.isEmpty()) {

@@ -36,16 +36,19 @@ import org.pinion.toolkit.table.TableView;
  * Thread-safe; writes block until they are durable and visible here.
  */
 public final class NameStore {
+    public static final String TABLE_NAME = "names";
+
     /** About twice what the longest histories of the most names take. */
     public static final int MAX_ROWS = 500_000;
 
     /** An unreadable row is like one that has not arrived: no pin is released without a row that says so. */
     static final Table<NameRow> TABLE = Table.of(
-                    "names", RowCodec.<NameRow>of(row -> DagCbor.encode(row.row()), NameStore::decode))
+                    TABLE_NAME, RowCodec.<NameRow>of(row -> DagCbor.encode(row.row()), NameStore::decode))
             // Without the head of an unfollow or a removal, saved versions that had ended would count again.
             .withPolicyForKeys(" head -", new TablePolicy(TablePolicy.Restore.ADD_MISSING, true))
             .withPolicyForKeys(" status -", new TablePolicy(TablePolicy.Restore.SKIP, false))
             .restoredByItsBundle()
+            .holdingSealedValues()
             .skipUnreadable();
 
     /** The most names and follows, including removed ones that still have records. */
