@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
@@ -30,6 +31,9 @@ import org.pinion.spi.flow.Cursor;
 public final class MemoryStore implements Datastore {
     /** What there is no room for. */
     public Predicate<WriteBatch> refused = batch -> false;
+
+    /** The keys whose rows fail their checksum. */
+    public Predicate<byte[]> corrupt = key -> false;
 
     private final Map<Space, TreeMap<byte[], byte[]>> spaces = new EnumMap<>(Space.class);
 
@@ -45,7 +49,17 @@ public final class MemoryStore implements Datastore {
 
     @Override
     public synchronized byte @Nullable [] get(Space space, byte[] key) {
-        return rows(space).get(key);
+        byte[] value = rows(space).get(key);
+        if (value != null) {
+            verify(key);
+        }
+        return value;
+    }
+
+    private void verify(byte[] key) {
+        if (corrupt.test(key)) {
+            throw new CorruptDataException("checksum mismatch", key, null);
+        }
     }
 
     @Override
@@ -60,7 +74,10 @@ public final class MemoryStore implements Datastore {
         List<Row> rows = range.entrySet().stream()
                 .map(entry -> new Row(entry.getKey(), entry.getValue()))
                 .toList();
-        return Cursor.of(rows);
+        return Cursor.of(rows).map(row -> {
+            verify(row.key());
+            return row;
+        });
     }
 
     @Override

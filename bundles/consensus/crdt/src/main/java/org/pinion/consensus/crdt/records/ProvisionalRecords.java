@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
@@ -31,7 +32,7 @@ import org.pinion.spi.flow.Cursor;
 
 /**
  * Marks the records whose current version came from a peer that may have been removed, and keeps their last final version. Confined to the
- * lane of the {@link RecordLog}.
+ * lane of the {@link RecordLog}. A corrupt mark has lost its origin and that version, so its record counts as final.
  *
  * <pre>
  * consensus/crdt/records/provisional/ name = varint n | the origin's peer ID (n bytes) | the final change, if there is one
@@ -65,12 +66,16 @@ final class ProvisionalRecords {
 
     @Nullable
     Mark find(byte[] name) {
-        byte[] row = origins.isEmpty() ? null : store.get(Space.META, key(name));
-        return row == null ? null : decode(name, row);
+        try {
+            byte[] row = origins.isEmpty() ? null : store.get(Space.META, key(name));
+            return row == null ? null : decode(name, row);
+        } catch (CorruptDataException reportedByTheStore) {
+            return null;
+        }
     }
 
     Cursor<Mark> all() {
-        return CrdtRows.scan(store, Space.META, PREFIX)
+        return CorruptDataException.skipIn(CrdtRows.scan(store, Space.META, PREFIX))
                 .map(row -> decode(CrdtRows.suffix(row.key(), PREFIX), row.value()));
     }
 
@@ -95,9 +100,6 @@ final class ProvisionalRecords {
     }
 
     private static byte[] key(byte[] name) {
-        return ByteBuffer.allocate(PREFIX.length + name.length)
-                .put(PREFIX)
-                .put(name)
-                .array();
+        return CrdtRows.join(PREFIX, name);
     }
 }

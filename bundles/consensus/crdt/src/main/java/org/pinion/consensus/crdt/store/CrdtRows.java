@@ -187,7 +187,7 @@ public final class CrdtRows {
         return end;
     }
 
-    static byte[] join(byte[] prefix, byte[] rest) {
+    public static byte[] join(byte[] prefix, byte[] rest) {
         byte[] key = Arrays.copyOf(prefix, prefix.length + rest.length);
         System.arraycopy(rest, 0, key, prefix.length, rest.length);
         return key;

@@ -176,6 +176,23 @@ class RecordLogTest {
     }
 
     @Test
+    void aDamagedMarkCostsOnlyTheRevertOfItsOwnRecord() {
+        MemoryStore disk = new MemoryStore();
+        a.write(List.of(change("damaged", "void"), change("intact", "void")), 1);
+        copy(a, A, openUncertain(disk));
+        disk.corrupt = key -> new String(key, StandardCharsets.UTF_8).matches("(?s).*/provisional/.*damaged");
+
+        RecordLog restarted = openUncertain(disk);
+        assertThat(restarted.pageAfter(LogPosition.START).changes()).hasSize(2);
+        b.write(List.of(removalOf(A)), 2);
+        copy(b, B, restarted);
+
+        assertThat(value(disk, "intact")).isNull();
+        restarted.write(List.of(change("damaged", "new")), 3);
+        assertThat(value(disk, "damaged")).isEqualTo("new");
+    }
+
+    @Test
     void aPeerThatRemovesAnotherKeepsWhatItHasAcceptedFromIt() {
         MemoryStore disk = new MemoryStore();
         RecordLog remover = openUncertain(disk);
