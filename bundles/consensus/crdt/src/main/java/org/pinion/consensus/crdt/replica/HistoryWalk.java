@@ -14,78 +14,102 @@
 package org.pinion.consensus.crdt.replica;
 
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.DagNode;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 
 /**
- * Visits the stored nodes of the DAG from the heads down, each after its descendants. It notes for each node which removed peers it was
- * accepted from: those whose removal names it or a descendant. Confined to the replica's thread.
+ * Visits the stored nodes of the DAG from the heads down, each after all its descendants. Confined to the replica's thread.
+ *
+ * @param <S> the mutable state that each node inherits from its descendants
  */
-final class HistoryWalk {
+final class HistoryWalk<S> {
     private final Datastore store;
-    private final Map<PeerId, Set<Multihash>> acceptedHeads;
-    private final PriorityQueue<Visit> next =
+    private final Rules<S> rules;
+    private final PriorityQueue<Visit<S>> next =
             new PriorityQueue<>((a, b) -> Long.compareUnsigned(b.height(), a.height()));
-    private final Map<Multihash, Visit> queued = new HashMap<>();
+    private final Map<Multihash, Visit<S>> queued = new HashMap<>();
+    private long bytesRead;
 
-    /** A node, and the peers whose removal came after it. */
-    record Visit(DagNode node, Set<PeerId> acceptedFrom) {
+    /** How the state of a node comes about. */
+    interface Rules<S> {
+        S initialState(Multihash node);
+
+        void inherit(S parent, S child);
+
+        /** Called for a link that is not followed, because its node is pruned, missing or not below its child. */
+        default void linkSkipped() {}
+    }
+
+    /** A node with its state. */
+    record Visit<S>(DagNode node, S state) {
         long height() {
             return node.delta().priority();
         }
     }
 
-    HistoryWalk(Replica replica, Map<PeerId, Set<Multihash>> acceptedHeads) {
-        store = replica.store();
-        this.acceptedHeads = acceptedHeads;
-        replica.heads().cids().forEach(head -> enqueue(head.multihash(), null));
+    HistoryWalk(Datastore store, List<Cid> heads, Rules<S> rules) {
+        this.store = store;
+        this.rules = rules;
+        heads.forEach(head -> enqueue(head.multihash(), null));
     }
 
-    /** Whether all remaining nodes came before all removals. */
-    boolean isBeforeRemovals() {
-        return next.stream().allMatch(visit -> visit.acceptedFrom().size() == acceptedHeads.size());
-    }
-
-    /** Returns null at the end. */
+    /** Returns the next node, or null at the end. */
     @Nullable
-    Visit next() {
-        Visit visit = next.poll();
+    Visit<S> next() {
+        return next(visit -> {});
+    }
+
+    /** As {@link #next()}. The parents inherit the state as the visitor leaves it. */
+    @Nullable
+    Visit<S> next(Consumer<Visit<S>> visitor) {
+        Visit<S> visit = next.poll();
         if (visit != null) {
             queued.remove(visit.node().hash());
+            visitor.accept(visit);
             visit.node().parents().forEach(parent -> enqueue(parent.multihash(), visit));
         }
         return visit;
     }
 
-    private void enqueue(Multihash block, @Nullable Visit child) {
-        Visit visit = queued.containsKey(block) ? queued.get(block) : load(block);
+    /** Whether the states of all queued nodes pass a test. Every other remaining node is an ancestor of one of them. */
+    boolean allQueued(Predicate<S> test) {
+        return next.stream().map(Visit::state).allMatch(test);
+    }
+
+    long bytesRead() {
+        return bytesRead;
+    }
+
+    private void enqueue(Multihash block, @Nullable Visit<S> child) {
+        Visit<S> visit = queued.containsKey(block) ? queued.get(block) : load(block);
         // A node that is not below its child may have been visited already.
         if (visit == null || (child != null && Long.compareUnsigned(visit.height(), child.height()) >= 0)) {
+            rules.linkSkipped();
             return;
         }
         if (child != null) {
-            visit.acceptedFrom().addAll(child.acceptedFrom());
+            rules.inherit(visit.state(), child.state());
         }
         if (queued.put(block, visit) == null) {
             next.add(visit);
         }
     }
 
-    private @Nullable Visit load(Multihash block) {
+    private @Nullable Visit<S> load(Multihash block) {
         byte[] node = store.get(Space.DAG, block.bytes());
         if (node == null) {
             return null;
         }
-        Set<PeerId> accepted = new HashSet<>(acceptedHeads.keySet());
-        accepted.removeIf(peer -> !acceptedHeads.getOrDefault(peer, Set.of()).contains(block));
-        return new Visit(DagNode.parse(block, node), accepted);
+        bytesRead += node.length;
+        return new Visit<>(DagNode.parse(block, node), rules.initialState(block));
     }
 }

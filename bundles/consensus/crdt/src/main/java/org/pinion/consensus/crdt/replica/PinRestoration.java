@@ -15,6 +15,7 @@ package org.pinion.consensus.crdt.replica;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,6 @@ import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.ProvisionalNodes;
 import org.pinion.consensus.crdt.store.SetView;
-import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
@@ -46,26 +46,25 @@ final class PinRestoration {
 
     private final Replica replica;
     private final ProvisionalNodes rows;
-    private final Map<PeerId, Set<Multihash>> acceptedHeads;
+    private final AcceptedHistory accepted;
     private final Consumer<Replica.Written> written;
-    private HistoryWalk walk;
+    private HistoryWalk<Set<PeerId>> walk;
     private boolean marking = true;
     private long restored;
 
-    /** {@code acceptedHeads} has the heads that the removal of each source names. */
-    PinRestoration(Replica replica, Map<PeerId, Set<Multihash>> acceptedHeads, Consumer<Replica.Written> written) {
+    PinRestoration(Replica replica, AcceptedHistory accepted, Consumer<Replica.Written> written) {
         this.replica = replica;
-        this.acceptedHeads = acceptedHeads;
+        this.accepted = accepted;
         this.written = written;
         rows = replica.provisional();
         walk = newWalk();
     }
 
-    private HistoryWalk newWalk() {
+    private HistoryWalk<Set<PeerId>> newWalk() {
         if (replica.operations().size() > 0) {
             written.accept(replica.flushLog());
         }
-        return new HistoryWalk(replica, acceptedHeads);
+        return accepted.walk(replica);
     }
 
     /** The number of pins that were written so far. */
@@ -79,11 +78,11 @@ final class PinRestoration {
             markVoidChanges();
             return true;
         }
-        Optional<PeerId> source = acceptedHeads.keySet().stream()
+        Optional<PeerId> source = accepted.peers().stream()
                 .filter(peer -> !rows.marked(peer, 1).isEmpty())
                 .findFirst();
         if (source.isEmpty()) {
-            acceptedHeads.keySet().forEach(rows::forget);
+            accepted.peers().forEach(rows::forget);
             return false;
         }
         Map<SetKey, Optional<byte[]>> values = new LinkedHashMap<>();
@@ -98,7 +97,7 @@ final class PinRestoration {
     private void markVoidChanges() {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         for (int work = 0; work < KEYS_AT_ONCE && marking; work++) {
-            HistoryWalk.Visit visit = walk.isBeforeRemovals() ? null : walk.next();
+            HistoryWalk.Visit<Set<PeerId>> visit = walk.allQueued(accepted::precedesAll) ? null : walk.next();
             if (visit == null) {
                 marking = false;
                 walk = newWalk();
@@ -106,18 +105,19 @@ final class PinRestoration {
             }
             PeerId source = voidSource(visit);
             if (source != null) {
-                visit.node().delta().keys().forEach(key -> rows.mark(batch, source, key));
-                work += visit.node().delta().keys().size();
+                Collection<SetKey> keys = visit.node().delta().keys();
+                keys.forEach(key -> rows.mark(batch, source, key));
+                work += keys.size();
             }
         }
         replica.store().write(batch, Datastore.Durability.LATER);
     }
 
-    private @Nullable PeerId voidSource(HistoryWalk.Visit visit) {
+    private @Nullable PeerId voidSource(HistoryWalk.Visit<Set<PeerId>> visit) {
         PeerId source = rows.sourceOf(visit.node().hash());
         return source != null
-                        && acceptedHeads.containsKey(source)
-                        && !visit.acceptedFrom().contains(source)
+                        && accepted.peers().contains(source)
+                        && !visit.state().contains(source)
                 ? source
                 : null;
     }
@@ -125,20 +125,18 @@ final class PinRestoration {
     /** Adds the next marked keys with their values, which are empty after an unpin. Returns false at the end of the history. */
     private boolean findLastChanges(Map<SetKey, Optional<byte[]>> values) {
         for (int work = 0; work < KEYS_AT_ONCE; work++) {
-            HistoryWalk.Visit visit = walk.next();
+            HistoryWalk.Visit<Set<PeerId>> visit = walk.next();
             if (visit == null) {
                 return false;
             }
             if (voidSource(visit) == null) {
                 Delta delta = visit.node().delta();
-                // A move or an adjustment after the removal may have copied a void pin. It is made again if it is still
-                // needed.
-                boolean beforeRemovals = visit.acceptedFrom().size() == acceptedHeads.size();
+                // A later move or adjustment may have copied a void pin. It is made again if it is needed.
+                boolean beforeRemovals = accepted.precedesAll(visit.state());
                 delta.elements().stream()
                         .filter(put -> beforeRemovals || !Lineage.of(put).isAmendment())
                         .forEach(put -> found(values, put, Optional.of(put.value())));
-                // A tombstone with a value is no unpin. It is from a compaction, or retracts a move, perhaps because of
-                // a void unpin.
+                // A tombstone with a value is no unpin: it is from a compaction, or retracts a move.
                 delta.tombstones().stream()
                         .filter(tombstone -> tombstone.value().length == 0)
                         .forEach(tombstone -> found(values, tombstone, Optional.empty()));
@@ -150,7 +148,7 @@ final class PinRestoration {
 
     private void found(Map<SetKey, Optional<byte[]>> values, Delta.Element change, Optional<byte[]> value) {
         SetKey key = SetKey.of(change.key());
-        if (acceptedHeads.keySet().stream().anyMatch(source -> rows.isMarked(source, key))) {
+        if (accepted.peers().stream().anyMatch(source -> rows.isMarked(source, key))) {
             values.putIfAbsent(key, value);
         }
     }
@@ -161,7 +159,7 @@ final class PinRestoration {
         values.forEach((key, value) -> {
             value.filter(bytes -> isLost(key, bytes))
                     .ifPresent(bytes -> puts.add(new PinOperation(key, bytes, new CompletableFuture<>())));
-            acceptedHeads.keySet().forEach(source -> rows.unmark(done, source, key));
+            accepted.peers().forEach(source -> rows.unmark(done, source, key));
         });
         if (!puts.isEmpty()) {
             Replica.Written pins = replica.commit(puts);
@@ -188,7 +186,9 @@ final class PinRestoration {
             return true;
         }
         PeerId source = rows.sourceOf(winner.block());
-        return (source == null ? replica.pruned().contains(winner.block()) : acceptedHeads.containsKey(source))
+        return (source == null
+                        ? replica.pruned().contains(winner.block())
+                        : accepted.peers().contains(source))
                 && !Arrays.equals(value, replica.set().value(key, winner));
     }
 }

@@ -108,10 +108,6 @@ public final class RemoteChanges {
         checkAfter(Duration.ZERO);
     }
 
-    public Replica replica() {
-        return replica;
-    }
-
     /**
      * Whether to fetch the heads of a peer now. A member that lacks this peer's removals may have nodes of a removed peer, and has to undo
      * them first. A peer that is undoing such nodes itself takes all heads, because it needs the history that the removal names.
@@ -281,10 +277,11 @@ public final class RemoteChanges {
         if (running == null) {
             boolean hasHistory = replica.isComplete()
                     && sources.values().stream().flatMap(Set::stream).allMatch(replica::has);
-            if (!hasAcceptedAll(sources) && ++polls <= (hasHistory ? MIN_POLLS : MAX_POLLS)) {
+            AcceptedHistory accepted = new AcceptedHistory(sources);
+            if (!coversReplica(accepted) && ++polls <= (hasHistory ? MIN_POLLS : MAX_POLLS)) {
                 return POLL;
             }
-            running = new PinRestoration(replica, sources, context.written());
+            running = new PinRestoration(replica, accepted, context.written());
             restoration = running;
         }
         if (!running.step()) {
@@ -300,8 +297,8 @@ public final class RemoteChanges {
     }
 
     /** This is the usual case on the peer that has made the removal, which need not wait for any other. */
-    private boolean hasAcceptedAll(Map<PeerId, Set<Multihash>> sources) {
-        return new HistoryWalk(replica, sources).isBeforeRemovals();
+    private boolean coversReplica(AcceptedHistory accepted) {
+        return accepted.walk(replica).allQueued(accepted::precedesAll);
     }
 
     private void acknowledge() {

@@ -20,9 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.Lineage;
@@ -31,7 +29,6 @@ import org.pinion.consensus.crdt.store.SetView.StoredElement;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Space;
 
 /**
  * Searches a complete DAG for proof that amendments have outlived an unpin. The tombstones of an unpin look like those
@@ -39,7 +36,7 @@ import org.pinion.spi.datastore.Space;
  * an unpin leaves none. A key is therefore unpinned if every source of its amendments has a tombstone, and no node with
  * a tombstone for the key descends from a live element, retractions aside. One instance runs once, on the replica's thread.
  */
-final class UnpinSearch {
+final class UnpinSearch implements HistoryWalk.Rules<BitSet> {
     /** These limits bound how long the search delays writes. Keys that are undecided by then keep their pins. */
     private static final int MAX_NODES = 100_000;
 
@@ -50,23 +47,10 @@ final class UnpinSearch {
     private final Map<String, Candidate> open = new LinkedHashMap<>();
 
     private final Map<Multihash, List<Candidate>> byLiveNode = new HashMap<>();
-    /** Highest first, so that a node is visited after all its descendants. */
-    private final PriorityQueue<Visit> next =
-            new PriorityQueue<>((a, b) -> Long.compareUnsigned(b.height(), a.height()));
-
-    private final Map<Multihash, Visit> queued = new HashMap<>();
     private final List<SetKey> unpinned = new ArrayList<>();
-    private long bytes;
 
     /** A key with the live nodes that are not visited yet, and the sources whose tombstones are not found yet. */
     private record Candidate(SetKey key, int index, Set<Multihash> live, Set<Long> sources) {}
-
-    /** A node with the indexes of the keys for which it or a descendant has a tombstone. */
-    private record Visit(DagNode node, BitSet tombstoned) {
-        long height() {
-            return node.delta().priority();
-        }
-    }
 
     UnpinSearch(Datastore store) {
         this.store = store;
@@ -86,36 +70,39 @@ final class UnpinSearch {
 
     /** Returns the keys that are proven to be unpinned. */
     List<SetKey> run(List<Cid> heads) {
-        heads.forEach(head -> enqueue(head.multihash(), null));
-        for (int i = 0; i < MAX_NODES && bytes < MAX_BYTES && !open.isEmpty() && !next.isEmpty(); i++) {
-            visit(next.remove());
+        HistoryWalk<BitSet> walk = new HistoryWalk<>(store, heads, this);
+        int nodes = 0;
+        while (nodes < MAX_NODES
+                && walk.bytesRead() < MAX_BYTES
+                && !open.isEmpty()
+                && walk.next(visit -> visit(visit.node(), visit.state())) != null) {
+            nodes++;
         }
         return unpinned;
     }
 
-    private void visit(Visit visit) {
-        Multihash block = visit.node.hash();
-        queued.remove(block);
-        for (Delta.Element tombstone : visit.node.delta().tombstones()) {
+    /** {@code tombstoned} has the indexes of the keys for which the node or a descendant has a tombstone. */
+    private void visit(DagNode node, BitSet tombstoned) {
+        Multihash block = node.hash();
+        for (Delta.Element tombstone : node.delta().tombstones()) {
             Candidate candidate = open.get(tombstone.key());
             Multihash target = candidate == null ? null : tombstone.block();
             if (candidate != null && target != null) {
                 if (!tombstone.isRetraction()) {
-                    visit.tombstoned.set(candidate.index);
+                    tombstoned.set(candidate.index);
                 }
                 candidate.sources.remove(Lineage.fingerprint(target));
                 acceptIfProven(candidate);
             }
         }
         for (Candidate candidate : byLiveNode.getOrDefault(block, List.of())) {
-            if (visit.tombstoned.get(candidate.index)) {
+            if (tombstoned.get(candidate.index)) {
                 open.remove(candidate.key.text());
             } else {
                 candidate.live.remove(block);
                 acceptIfProven(candidate);
             }
         }
-        visit.node.parents().forEach(parent -> enqueue(parent.multihash(), visit));
     }
 
     private void acceptIfProven(Candidate candidate) {
@@ -124,27 +111,19 @@ final class UnpinSearch {
         }
     }
 
-    private void enqueue(Multihash block, @Nullable Visit child) {
-        Visit visit = queued.containsKey(block) ? queued.get(block) : load(block);
-        if (visit == null || (child != null && Long.compareUnsigned(visit.height(), child.height()) >= 0)) {
-            // A node that is pruned or out of order may hide a path to any live element that is not visited yet.
-            open.values().removeIf(candidate -> !candidate.live.isEmpty());
-            return;
-        }
-        if (child != null) {
-            visit.tombstoned.or(child.tombstoned);
-        }
-        if (queued.put(block, visit) == null) {
-            next.add(visit);
-        }
+    @Override
+    public BitSet initialState(Multihash node) {
+        return new BitSet();
     }
 
-    private @Nullable Visit load(Multihash block) {
-        byte[] node = store.get(Space.DAG, block.bytes());
-        if (node == null) {
-            return null;
-        }
-        bytes += node.length;
-        return new Visit(DagNode.parse(block, node), new BitSet());
+    @Override
+    public void inherit(BitSet parent, BitSet child) {
+        parent.or(child);
+    }
+
+    /** The link may hide a path to any live element that is not visited yet. */
+    @Override
+    public void linkSkipped() {
+        open.values().removeIf(candidate -> !candidate.live.isEmpty());
     }
 }

@@ -37,7 +37,6 @@ public final class DagHeads {
     /** The changes in the current batch; an empty value removes a head. */
     private final Map<Multihash, Optional<Long>> staged = new HashMap<>();
 
-    private volatile int count;
     private volatile long highest;
     private volatile List<Multihash> shown = List.of();
 
@@ -49,19 +48,19 @@ public final class DagHeads {
                 .forEach(row -> heads.written.put(
                         Multihash.ofBytes(CrdtRows.suffix(row.key(), CrdtRows.HEADS)),
                         Varint.read(ByteBuffer.wrap(row.value()))));
-        heads.count();
+        heads.publish();
         return heads;
     }
 
-    private void count() {
-        count = written.size();
+    private void publish() {
+
         shown = List.copyOf(written.keySet());
         highest = maxHeight();
     }
 
     /** Returns the number of heads. Thread-safe. */
     public int size() {
-        return count;
+        return shown.size();
     }
 
     /** Returns {@link #maxHeight} as of the last written batch. Thread-safe. */
@@ -123,7 +122,7 @@ public final class DagHeads {
         staged.forEach((block, height) ->
                 height.ifPresentOrElse(some -> written.put(block, some), () -> written.remove(block)));
         staged.clear();
-        count();
+        publish();
     }
 
     public void discarded() {
