@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.common.RpcFailures;
@@ -44,6 +43,7 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
+import org.pinion.toolkit.text.ReportTexts;
 
 /**
  * Reports members of a CRDT cluster that accept writes which other such members ignore. Followers write nothing, so they
@@ -174,8 +174,7 @@ final class TrustCheck implements ProblemSource {
     }
 
     static String names(List<PeerId> peers) {
-        String named = peers.stream().limit(MAX_NAMED).map(PeerId::toString).collect(Collectors.joining(", "));
-        return peers.size() > MAX_NAMED ? named + " and " + (peers.size() - MAX_NAMED) + " more" : named;
+        return ReportTexts.firstOf(peers, MAX_NAMED);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Counts, sizes and tables as the commands and log lines of maintenance show them. Pure. */
@@ -33,6 +34,12 @@ public final class ReportTexts {
     /** A number of pins, such as "1 pin". */
     public static String pins(long number) {
         return count(number, "pin");
+    }
+
+    /** The first {@code limit} items and the number of the others, such as "a, b and 3 more". */
+    public static String firstOf(List<?> items, int limit) {
+        String first = items.stream().limit(limit).map(String::valueOf).collect(Collectors.joining(", "));
+        return items.size() > limit ? first + " and " + (items.size() - limit) + " more" : first;
     }
 
     /** Bytes in decimal units, such as "1.5 GB". */

@@ -13,7 +13,7 @@
  */
 /** The text that commands and log lines share. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.toolkit.text;
 

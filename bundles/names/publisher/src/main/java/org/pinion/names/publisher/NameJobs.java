@@ -48,6 +48,7 @@ import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.text.ReportTexts;
 
 /** The jobs that check keys, sign records, review pins and prune histories, and the problems of names. Any thread. */
 final class NameJobs implements ProblemSource {
@@ -237,10 +238,6 @@ final class NameJobs implements ProblemSource {
     }
 
     private static @Nullable String text(String before, List<String> items, String after) {
-        if (items.isEmpty()) {
-            return null;
-        }
-        String more = items.size() > MAX_LISTED ? " and " + (items.size() - MAX_LISTED) + " more" : "";
-        return before + String.join(", ", items.subList(0, Math.min(items.size(), MAX_LISTED))) + more + after;
+        return items.isEmpty() ? null : before + ReportTexts.firstOf(items, MAX_LISTED) + after;
     }
 }

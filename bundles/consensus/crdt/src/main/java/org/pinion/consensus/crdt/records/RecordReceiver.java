@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.ipld.multiformats.PeerId;
@@ -31,6 +30,7 @@ import org.pinion.libp2p.api.MessageReader;
 import org.pinion.libp2p.api.MessageWriter;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.ClusterException;
+import org.pinion.toolkit.text.ReportTexts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,8 +142,7 @@ final class RecordReceiver {
     }
 
     private static String names(List<Source> some) {
-        return some.stream().limit(MAX_NAMED).map(one -> one.peer.toString()).collect(Collectors.joining(", "))
-                + (some.size() > MAX_NAMED ? " and " + (some.size() - MAX_NAMED) + " more" : "");
+        return ReportTexts.firstOf(some.stream().map(one -> one.peer).toList(), MAX_NAMED);
     }
 
     private final class Source {

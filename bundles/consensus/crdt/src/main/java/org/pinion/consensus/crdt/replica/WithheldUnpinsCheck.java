@@ -16,13 +16,13 @@ package org.pinion.consensus.crdt.replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.toolkit.internal.MemberAgreement;
+import org.pinion.toolkit.text.ReportTexts;
 
 /** Reports unpins whose content stays on this peer until other members are heard. Any thread. */
 public final class WithheldUnpinsCheck {
@@ -48,11 +48,7 @@ public final class WithheldUnpinsCheck {
                 awaited.isEmpty()
                         ? null
                         : "this peer keeps the content that was unpinned at other peers until it has heard from "
-                                + awaited.stream()
-                                        .limit(MAX_NAMED)
-                                        .map(PeerId::toString)
-                                        .collect(Collectors.joining(", "))
-                                + (awaited.size() > MAX_NAMED ? " and " + (awaited.size() - MAX_NAMED) + " more" : "")
+                                + ReportTexts.firstOf(awaited, MAX_NAMED)
                                 + " which peers were removed; start such a member, or run \"ipfs-cluster-ctl peers rm\" if it is gone for good");
     }
 }

@@ -18,7 +18,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -48,6 +47,7 @@ import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobBuilder;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.query.Queries;
+import org.pinion.toolkit.text.ReportTexts;
 import org.slf4j.LoggerFactory;
 
 /** This peer and the components that the controller works with. Each of them may be absent for a while. */
@@ -128,8 +128,7 @@ public final class RepairParts {
 
     /** The names of the first few peers, for a message. */
     public String names(Collection<PeerId> peers) {
-        String first = peers.stream().sorted().limit(3).map(this::name).collect(Collectors.joining(", "));
-        return peers.size() > 3 ? first + " and " + (peers.size() - 3) + " more" : first;
+        return ReportTexts.firstOf(peers.stream().sorted().map(this::name).toList(), 3);
     }
 
     /** Logs a change of state and publishes it as an event. */

@@ -40,8 +40,10 @@ import org.pinion.toolkit.table.TableView;
  * </pre>
  */
 public final class PeerStates {
-    /** A peer whose row is unreadable stays active, so that none of its copies is dropped. */
-    /** A full peer must be able to start its own drain, and to pause what fills it. */
+    /**
+     * A peer whose row is unreadable stays active, so that none of its copies is dropped. The rows use the reserve, because a full peer must
+     * be able to start its own drain.
+     */
     private static final Table<Departure> DEPARTURES = Table.of(
                     "peer-states", RowCodec.text(Departure::encode, PeerStates::decode))
             .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, true))
