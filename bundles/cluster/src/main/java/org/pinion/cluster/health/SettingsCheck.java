@@ -108,7 +108,7 @@ final class SettingsCheck {
                         .ifPresent(found -> values.put(member, found));
             }
         }
-        return outliers(values, known);
+        return comparisons.isEmpty() ? Map.of() : outliers(values, known);
     }
 
     private Optional<Map<String, String>> valuesOf(PeerId member, String digest, Map<String, String> own) {
