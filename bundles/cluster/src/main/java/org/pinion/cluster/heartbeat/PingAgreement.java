@@ -30,7 +30,7 @@ import org.pinion.toolkit.internal.MemberAgreement;
 import org.pinion.toolkit.internal.RemovalState;
 
 /** Compares the digests of removals in the pings of the members with this peer's own. Any thread. */
-final class RemovalAgreement implements MemberAgreement, MetricListener, AlertListener {
+final class PingAgreement implements MemberAgreement, MetricListener, AlertListener {
     private final MemberList members;
     private final Part<RemovalState> removals;
     private final Part<Consensus> consensus;
@@ -41,7 +41,7 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
     /** The digest in each writer's last ping. It is empty for a peer of release 0.1.0, which has none. */
     private final Map<PeerId, String> announced = new ConcurrentHashMap<>();
 
-    RemovalAgreement(LocalPeer peer, MemberList members, Runnable ping) {
+    PingAgreement(LocalPeer peer, MemberList members, Runnable ping) {
         this.members = members;
         this.ping = ping;
         removals = peer.part(RemovalState.class);
