@@ -242,6 +242,12 @@ final class OwnerModel {
         });
     }
 
+    /** A copy is gone without a deletion. Until the returned command is over, other peers may still count on it. */
+    Command copyDamaged(Cid cid) {
+        subjects.get(cid).stored.clear();
+        return end(List.of(cid), none -> false, none -> false);
+    }
+
     /** Whether all members know the effect of all commands. */
     boolean isSettled() {
         return unsettled.isEmpty();
