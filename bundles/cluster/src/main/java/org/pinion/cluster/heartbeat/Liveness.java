@@ -61,17 +61,21 @@ final class Liveness {
         return latest(peer).map(ping -> PingValue.parse(ping.value())).orElse(PingValue.UNKNOWN);
     }
 
-    /** For a peer that is not alive: when its last ping expired, or else this peer's start once the other has had time to be heard. */
-    Optional<Instant> silentSince(PeerId peer) {
+    /** Whether every live peer has had time to be heard since this one started. */
+    boolean hasListened() {
         ClusterConfig own = config.now();
-        boolean overdue = own != null
+        return own != null
                 && monitor.now() != null
                 && executors.nanoTime() - startNanos
                         >= INTERVALS_UNTIL_HEARD
                                 * own.settings().monitorPingInterval().toNanos();
+    }
+
+    /** For a peer that is not alive: when its last ping expired, or else this peer's start once the other has had time to be heard. */
+    Optional<Instant> silentSince(PeerId peer) {
         return latest(peer)
                 .map(ping -> Instant.EPOCH.plusNanos(ping.expireUnixNanos()))
-                .or(() -> overdue ? Optional.of(started) : Optional.empty())
+                .or(() -> hasListened() ? Optional.of(started) : Optional.empty())
                 .map(time -> time.truncatedTo(ChronoUnit.SECONDS));
     }
 

@@ -117,6 +117,11 @@ public final class MemberList implements MetricListener, AlertListener {
         return adoptedChanges == tableChanges.get();
     }
 
+    /** As {@link Liveness#hasListened}. */
+    boolean hasListened() {
+        return liveness.hasListened();
+    }
+
     /** Brings the list up to date in the background. */
     public void refresh() {
         job.wake();

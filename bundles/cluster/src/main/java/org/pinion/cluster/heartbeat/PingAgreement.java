@@ -26,6 +26,7 @@ import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.ReplicaController;
+import org.pinion.spi.records.RecordSync;
 import org.pinion.toolkit.internal.MemberAgreement;
 import org.pinion.toolkit.internal.RemovalState;
 
@@ -34,6 +35,7 @@ final class PingAgreement implements MemberAgreement, MetricListener, AlertListe
     private final MemberList members;
     private final Part<RemovalState> removals;
     private final Part<Consensus> consensus;
+    private final Part<RecordSync> records;
     private final Part<ClusterConfig> config;
     private final Part<ReplicaController> controller;
     private final Runnable ping;
@@ -46,6 +48,7 @@ final class PingAgreement implements MemberAgreement, MetricListener, AlertListe
         this.ping = ping;
         removals = peer.part(RemovalState.class);
         consensus = peer.part(Consensus.class);
+        records = peer.part(RecordSync.class);
         config = peer.part(ClusterConfig.class);
         controller = peer.part(ReplicaController.class);
     }
@@ -81,10 +84,21 @@ final class PingAgreement implements MemberAgreement, MetricListener, AlertListe
 
     @Override
     public boolean isComplete() {
-        return !applies()
-                || (members.isUpToDate()
-                        && !isPending()
-                        && writers().stream().allMatch(peer -> agrees(peer) && members.isAlive(peer)));
+        if (!applies()) {
+            return true;
+        }
+        List<PeerId> writers = writers();
+        return knowsMembers(writers)
+                && !isPending()
+                && writers.stream().allMatch(peer -> agrees(peer) && members.isAlive(peer));
+    }
+
+    /** A datastore that is new or from earlier lacks members. The pings name those that are online, and the records the others. */
+    private boolean knowsMembers(List<PeerId> writers) {
+        RecordSync sync = records.now();
+        return members.hasListened()
+                && (writers.isEmpty() || (sync != null && sync.hasReceived()))
+                && members.isUpToDate();
     }
 
     @Override

@@ -56,7 +56,7 @@ public record PeerImage(
     }
 
     /** The machine with its folder, but with a new datastore and so without blocks. */
-    static PeerImage withNewStore(SimulatedPeer peer) {
+    public static PeerImage withNewStore(SimulatedPeer peer) {
         return new PeerImage(peer, Map.of(), new BitSet(), Set.of(), Map.of(), filesOf(peer));
     }
 
