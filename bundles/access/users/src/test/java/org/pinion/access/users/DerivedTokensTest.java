@@ -60,6 +60,32 @@ class DerivedTokensTest {
     }
 
     @Test
+    void theUserIsToldWhenADerivedTokenEnds() {
+        Caller lasting = peer.authenticate(peer.createToken("alice", "own", "desktop"));
+
+        assertThat(peer.column("hint", laptop, "TokenCreate", "name=a", "role=add")
+                        .get(0))
+                .contains("laptop is revoked, and at ");
+        assertThat(peer.column("hint", lasting, "TokenCreate", "name=b", "role=add")
+                        .get(0))
+                .contains("desktop is revoked.");
+    }
+
+    @Test
+    void aTokenIsRefusedUntilTheRecordOfItsUserHasArrived() {
+        String token = derive(laptop, "name=early");
+        UsersPeer other = new UsersPeer();
+
+        other.receive(peer.export().stream()
+                .filter(row -> !row.table().equals("users"))
+                .toList());
+        assertThatThrownBy(() -> other.authenticate(token)).hasMessageContaining("has not reached this peer yet");
+
+        other.receive(peer.export());
+        assertThat(other.authenticate(token).user()).isEqualTo("alice");
+    }
+
+    @Test
     void whatExceedsTheParentIsRefused() {
         Map.of(
                         "role=manage",
@@ -116,7 +142,9 @@ class DerivedTokensTest {
         peer.receive(other.export());
         peer.receive(backup);
 
-        assertThatThrownBy(() -> peer.authenticate(late)).hasMessageContaining("has been revoked");
+        assertThatThrownBy(() -> peer.authenticate(late))
+                .hasMessageContainingAll(
+                        "or the one that created it, has been revoked", "its user can create a new one");
         assertThat(peer.call(SHELL, "TokenList")).isEmpty();
     }
 

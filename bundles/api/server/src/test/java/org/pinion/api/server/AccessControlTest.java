@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.api.server.auth.AccessControl;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.AuditLog;
@@ -149,6 +151,8 @@ class AccessControlTest {
         assertThat(send("GET /mine", api.bearer(Role.ADMIN)))
                 .as("a token that may be revoked")
                 .contains("503: ");
+        assertThat(send("GET /mine", basic("root:wrong"))).contains("401: ");
+        assertThat(send("GET /mine")).contains("401: ");
     }
 
     @Test
@@ -167,7 +171,8 @@ class AccessControlTest {
     void aRefusalNamesTheRoleThatIsNeeded() throws IOException {
         open();
         assertThat(send("GET /mine", api.bearer(Role.READ))).contains("USER ada");
-        assertThat(send("DELETE /things/1", api.bearer(Role.ADD))).contains("403: ", "needs the role own");
+        assertThat(send("DELETE /things/1", api.bearer(Role.ADD)))
+                .contains("403: ", "needs the role own", "token add has the role add");
         assertThat(send("GET /all", api.bearer(Role.OWN))).contains("403: ", "needs the role manage");
         assertThat(send("GET /undeclared", api.bearer(Role.MANAGE))).contains("403: ", "needs the role admin");
         assertThat(send("GET /undeclared", api.bearer(Role.ADMIN))).contains("USER ada");
@@ -193,8 +198,7 @@ class AccessControlTest {
 
         String response = send("POST /token", basic("ada:secret"));
         String token = response.substring(response.indexOf("\r\n\r\n") + 4);
-        assertThat(send("GET /undeclared", "Authorization: Bearer " + token + "\r\n"))
-                .contains("OPERATOR ada");
+        assertThat(send("GET /undeclared", bearer(token))).contains("OPERATOR ada");
     }
 
     @Test
@@ -203,6 +207,7 @@ class AccessControlTest {
         assertThat(send("GET /mine", api.bearer(Role.READ))).contains("guarded-io-");
         api.blocks = true;
         assertThat(send("GET /mine", api.bearer(Role.READ))).containsPattern("guarded-\\d+");
+        assertThat(send("GET /open", api.bearer(Role.READ))).containsPattern("guarded-\\d+");
     }
 
     @Test
@@ -271,6 +276,80 @@ class AccessControlTest {
 
         nanos.addAndGet(Duration.ofSeconds(6).toNanos());
         assertThat(send("GET /mine", basic("root:secret"))).contains("OPERATOR root");
+    }
+
+    @Test
+    void guessesOfPasswordsCountWhileTokensCannotBeChecked() throws IOException {
+        api.password("root", "secret");
+        open();
+        api.failure = new ClusterException(ErrorCode.UNAVAILABLE, "no records");
+        for (int i = 0; i <= BURST; i++) {
+            assertThat(send("GET /mine", bearer(GuardedApi.PREFIX + i))).contains("503: ", "no records");
+        }
+        for (int i = 0; i < BURST; i++) {
+            assertThat(send("GET /mine", basic("root:" + GuardedApi.PREFIX + i)))
+                    .contains("503: ");
+        }
+
+        assertThat(send("GET /mine", basic("root:secret"))).contains("429: ", "from 127.0.0.1");
+    }
+
+    @Test
+    void guessesOfTokensCountWithoutAnyPassword() throws IOException {
+        open();
+        assertThat(send("GET /mine")).contains("access denied");
+        assertThat(send("GET /mine", basic("root:wrong"))).contains("wrong user or password");
+        for (int i = 1; i < BURST; i++) {
+            assertThat(send("GET /mine", bearer("guess" + i))).contains("401: ", "not a token of this cluster");
+        }
+
+        assertThat(send("GET /mine", bearer("another"))).contains("429: ");
+    }
+
+    private static String bearer(String token) {
+        return "Authorization: Bearer " + token + "\r\n";
+    }
+
+    @Test
+    void theRefusalOfAnAuthenticatorIsFinalAndKeepsItsReason() throws IOException {
+        open();
+        for (ErrorCode code : List.of(ErrorCode.UNAUTHORIZED, ErrorCode.FORBIDDEN)) {
+            api.failure = new ClusterException(code, "it was revoked");
+            assertThat(send("GET /mine", api.bearer(Role.READ))).contains("401: ", "it was revoked");
+        }
+    }
+
+    @Test
+    void anApiIsClosedWhileAnAuthenticatorFindsOutIfItIsInUse() throws IOException {
+        api.inUse = false;
+        control.authenticatorStarting(true);
+        open();
+        assertThat(send("GET /mine")).contains("503: ", "starting an authenticator");
+
+        api.inUse = true;
+        assertThat(send("GET /mine", api.bearer(Role.READ))).contains("USER ada");
+    }
+
+    @Test
+    void theFirstTokenIsRememberedWhenARequestNoticesIt(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve(ApiAuthentication.FILE);
+        control = control(file);
+        api.inUse = false;
+        open();
+        assertThat(file).doesNotExist();
+
+        api.inUse = true;
+        assertThat(send("GET /mine")).contains("401: ");
+
+        assertThat(file).hasContent("guarded");
+    }
+
+    @Test
+    void theInternalTokenOfAnotherProcessIsRefused() throws IOException {
+        open();
+        assertThat(send("GET /undeclared", bearer(control.internalToken()))).contains("OPERATOR");
+        assertThat(send("GET /undeclared", bearer(control(null).internalToken())))
+                .contains("401: ");
     }
 
     @Test
@@ -383,8 +462,7 @@ class AccessControlTest {
     void ofAKuboCommandOnlyCidsAreAuditedAndInternalCallsAreNot() throws IOException {
         api.hasFallback = true;
         open();
-        assertThat(send("POST /api/v0/id", "Authorization: Bearer " + control.internalToken() + "\r\n"))
-                .contains("200 OK");
+        assertThat(send("POST /api/v0/id", bearer(control.internalToken()))).contains("200 OK");
         send("GET /api/v0/config?arg=Key&arg=hush&arg=bafkqaaa", api.bearer(Role.ADMIN));
         assertThat(nextEntry())
                 .extracting(AuditEntry::action, AuditEntry::target)
