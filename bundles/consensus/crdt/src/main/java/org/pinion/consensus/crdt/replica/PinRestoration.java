@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +40,8 @@ import org.pinion.spi.datastore.WriteBatch;
 /**
  * Writes the pins again that removed peers have unpinned or replaced. A node is <em>void</em> if it came from such a peer, and the member
  * that removed the peer did not have it. A first walk marks the keys of the void nodes, and a second one finds the last other change of
- * each. It can be interrupted and repeated. Confined to the replica's thread.
+ * each. A void put may be a member's that the removed peer has only passed on, so a void unpin never ends it. The work can be interrupted
+ * and repeated. Confined to the replica's thread.
  */
 final class PinRestoration {
     private static final int KEYS_AT_ONCE = 1000;
@@ -129,8 +131,14 @@ final class PinRestoration {
             if (visit == null) {
                 return false;
             }
-            if (voidSource(visit) == null) {
-                Delta delta = visit.node().delta();
+            Delta delta = visit.node().delta();
+            work += delta.elements().size() + delta.tombstones().size();
+            PeerId source = voidSource(visit);
+            if (source != null) {
+                delta.elements().stream()
+                        .filter(put -> !Lineage.of(put).isAmendment())
+                        .forEach(put -> keepIfUnpinned(values, source, put));
+            } else {
                 // A later move or adjustment may have copied a void pin. It is made again if it is needed.
                 boolean beforeRemovals = accepted.precedesAll(visit.state());
                 delta.elements().stream()
@@ -140,10 +148,24 @@ final class PinRestoration {
                 delta.tombstones().stream()
                         .filter(tombstone -> tombstone.value().length == 0)
                         .forEach(tombstone -> found(values, tombstone, Optional.empty()));
-                work += delta.elements().size() + delta.tombstones().size();
             }
         }
         return true;
+    }
+
+    /** A key that is among the values has a later change that is not void. */
+    private void keepIfUnpinned(Map<SetKey, Optional<byte[]>> values, PeerId source, Delta.Element put) {
+        SetKey key = SetKey.of(put.key());
+        if (!values.containsKey(key) && replica.set().winner(key) == null) {
+            rows.keepPut(source, key, put.value());
+        }
+    }
+
+    private Optional<byte[]> keptPut(SetKey key) {
+        return accepted.peers().stream()
+                .map(source -> rows.keptPut(source, key))
+                .filter(Objects::nonNull)
+                .findFirst();
     }
 
     private void found(Map<SetKey, Optional<byte[]>> values, Delta.Element change, Optional<byte[]> value) {
@@ -157,7 +179,8 @@ final class PinRestoration {
         List<PinOperation> puts = new ArrayList<>();
         WriteBatch done = new WriteBatch(Purpose.MAKING_ROOM);
         values.forEach((key, value) -> {
-            value.filter(bytes -> isLost(key, bytes))
+            value.or(() -> keptPut(key))
+                    .filter(bytes -> isLost(key, bytes))
                     .ifPresent(bytes -> puts.add(new PinOperation(key, bytes, new CompletableFuture<>())));
             accepted.peers().forEach(source -> rows.unmark(done, source, key));
         });

@@ -39,6 +39,7 @@ import org.pinion.spi.datastore.WriteBatch;
  *       consensus/crdt/provisional/n/ mh        peer ID    the source of a node that is merged or wanted
  *       consensus/crdt/provisional/b/ peer key  value      the last value of the key that this source replaced
  *       consensus/crdt/provisional/m/ peer key  key text   a change of the key is to be undone
+ *       consensus/crdt/provisional/p/ peer key  value      the last put of a marked key that came from this source
  * </pre>
  *
  * {@code peer} is the text of a peer ID and a slash.
@@ -116,11 +117,24 @@ public final class ProvisionalNodes {
     }
 
     public void unmark(WriteBatch batch, PeerId source, SetKey key) {
-        batch.delete(Space.META, keyRow("m/", source, key));
+        batch.delete(Space.META, keyRow("m/", source, key)).delete(Space.META, keyRow("p/", source, key));
     }
 
     public boolean isMarked(PeerId source, SetKey key) {
         return store.contains(Space.META, keyRow("m/", source, key));
+    }
+
+    /** Keeps a value that a source has put for a marked key, unless one is kept already. */
+    public void keepPut(PeerId source, SetKey key, byte[] value) {
+        if (isMarked(source, key) && keptPut(source, key) == null) {
+            store.write(
+                    new WriteBatch(Purpose.MAKING_ROOM).put(Space.META, keyRow("p/", source, key), value),
+                    Datastore.Durability.LATER);
+        }
+    }
+
+    public byte @Nullable [] keptPut(PeerId source, SetKey key) {
+        return store.get(Space.META, keyRow("p/", source, key));
     }
 
     public List<SetKey> marked(PeerId source, int limit) {

@@ -141,9 +141,12 @@ class RemoteChangesTest {
 
     /** The removal names the heads that the remover has now. */
     private void hearOfTheRemoval() {
+        hearOfTheRemoval(remover.replica.heads().lastWritten());
+    }
+
+    private void hearOfTheRemoval(List<Cid> named) {
         WriteBatch batch = new WriteBatch();
-        byte[] heads =
-                Removals.encodeHeads(remover.replica.heads().lastWritten()).getBytes(StandardCharsets.UTF_8);
+        byte[] heads = Removals.encodeHeads(named).getBytes(StandardCharsets.UTF_8);
         RecordRows.stage(batch, new RecordChange(TrustRecord.REMOVALS_TABLE, REMOVED + " 1", heads, 0));
         returned.store.write(batch, Datastore.Durability.SYNC);
         trust.loadInvited(returned.store);
@@ -187,6 +190,25 @@ class RemoteChangesTest {
         assertThat(executedUnpins()).isEmpty();
         remover.hear(returned);
         assertThat(remover.pinList()).isEqualTo(returned.pinList());
+    }
+
+    @Test
+    void aLaterPinOfTheRemoverThatItBroughtAndUnpinnedIsRestored() {
+        unpin(remover, 0);
+        List<Cid> named = remover.replica.heads().lastWritten();
+        pin(remover, 0, "pinned again");
+        pin(remover, 1, "new");
+        pin(remover, 2, "unpinned by both");
+        removed.hear(remover);
+        IntStream.rangeClosed(0, 2).forEach(number -> unpin(removed, number));
+        receive(REMOVED, removed);
+        unpin(remover, 2);
+
+        hearOfTheRemoval(named);
+        receive(REMOVER, remover);
+        executors.advance(A_WHILE);
+
+        assertThat(names()).containsOnly("pinned again", "new");
     }
 
     @Test
