@@ -33,6 +33,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
+import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.internal.TrustTables;
@@ -210,7 +211,7 @@ final class RandomMembership {
                                             ? !member.get(PeerNames.class)
                                                     .members()
                                                     .contains(peer.id)
-                                            : knowsOfRemoval(member, peer))
+                                            : !member.get(TrustPolicy.class).isTrusted(peer.id))
                             .as("%s is removed at %s", peer, member)
                             .isTrue();
                     assertThat(member.get(ClusterRecords.class).get(OUTSIDERS, peer.toString()))

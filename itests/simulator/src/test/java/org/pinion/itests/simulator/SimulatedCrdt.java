@@ -183,13 +183,15 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     /** Merges the unpin of a Go peer that has this peer's state. No replica records it as its own. */
     void unpinAtGoPeer(Cid cid) {
         List<Delta.Element> tombstones = replica.set().tombstones(SetKey.of(cid));
-        if (!tombstones.isEmpty()) {
-            DagNode node = DagNode.create(
-                    replica.heads().cids(),
-                    new Delta(List.of(), tombstones, replica.heads().maxHeight() + 1));
-            announce(new Replica.Written(
-                    List.of(node.cid()), replica.merge(node, true).changes()));
+        if (tombstones.isEmpty()) {
+            throw new ClusterException(ErrorCode.NOT_FOUND, "not found");
         }
+
+        DagNode node = DagNode.create(
+                replica.heads().cids(),
+                new Delta(List.of(), tombstones, replica.heads().maxHeight() + 1));
+        announce(new Replica.Written(
+                List.of(node.cid()), replica.merge(node, true).changes()));
     }
 
     private void merge(DagNode node, SimulatedPeer source) {
