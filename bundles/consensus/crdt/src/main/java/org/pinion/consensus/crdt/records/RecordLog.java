@@ -29,8 +29,10 @@ import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.records.ProvisionalRecords.Mark;
 import org.pinion.consensus.crdt.records.RecordProtocol.Entry;
+import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.access.Users;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -100,19 +102,33 @@ final class RecordLog {
     private List<Entry> accepted(PeerId source, RecordProtocol.Page page) {
         PeerId direct = trust.isCertain() ? null : source;
         Set<String> admitted = new HashSet<>();
+        Set<PeerId> removed = trust.removalsApply() && page.entries().stream().anyMatch(entry -> entry.origin() != null)
+                ? Removals.read(store).accepted().keySet()
+                : Set.of();
         List<Entry> entries = new ArrayList<>();
         for (Entry entry : page.entries()) {
+            RecordChange change = entry.change();
             PeerId origin = entry.origin();
-            if (origin == null || trust.accepts(origin) || admitted.contains(origin.toString())) {
-                boolean isFinal = Objects.equals(origin, trust.self()) || !trust.removalsApply();
+            // An origin without trust may have been admitted by a removed peer.
+            boolean skipped = origin != null
+                    && !removed.isEmpty()
+                    && (removed.contains(origin) || !(trust.accepts(origin) || admitted.contains(origin.toString())));
+            if (!skipped) {
+                boolean isFinal =
+                        Objects.equals(origin, trust.self()) || !trust.removalsApply() || isRevocation(change);
                 PeerId from = origin == null ? direct : origin;
-                entries.add(new Entry(entry.change(), isFinal ? null : from));
-                if (entry.change().table().equals(TrustRecord.TABLE)) {
-                    admitted.add(entry.change().key());
+                entries.add(new Entry(change, isFinal ? null : from));
+                if (change.table().equals(TrustRecord.TABLE)) {
+                    admitted.add(change.key());
                 }
             }
         }
         return entries;
+    }
+
+    /** A revocation may be older than the removal of its origin, and reverting it would let a token in again. */
+    private static boolean isRevocation(RecordChange change) {
+        return change.table().equals(Users.REVOCATIONS_TABLE) && change.value() != null;
     }
 
     private static boolean isRemoval(RecordChange change) {

@@ -22,12 +22,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.MemoryStore;
 import org.pinion.consensus.crdt.TestPeer;
 import org.pinion.consensus.crdt.support.TrustedPeers;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.access.Users;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -173,6 +176,62 @@ class RecordLogTest {
         assertThat(RecordRows.find(disk, change("y", null).name())).isNull();
         assertThat(restarted.positionIn(B)).isEqualTo(LogPosition.START);
         assertThat(restarted.rewinds()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void neitherAnEarlierAdmissionNorAJoinLetsTheChangesOfARemovedPeerIn(boolean joined) {
+        RecordLog unaware = openUncertain(new MemoryStore());
+        unaware.write(
+                List.of(new RecordChange(
+                        TrustRecord.TABLE, A.toString(), "trusted".getBytes(StandardCharsets.UTF_8), 0)),
+                1);
+        a.write(List.of(change("x", "void")), 2);
+        copy(a, A, unaware);
+        MemoryStore disk = new MemoryStore();
+        PeerId self = TestPeer.newId();
+        TrustedPeers trust = new TrustedPeers(self, TestPeer.settings(Map.of("trusted.peers", B.toString())));
+        RecordLog remover = new RecordLog(disk, new RecordTrust(self, trust, () -> null, () -> joined));
+        remover.write(List.of(removalOf(A)), 3);
+
+        assertThat(copy(unaware, B, remover)).contains("x");
+
+        assertThat(value(disk, "x")).isNull();
+    }
+
+    @Test
+    void aRevocationOutlastsTheRemovalOfItsOrigin() {
+        MemoryStore disk = new MemoryStore();
+        RecordLog member = openUncertain(disk);
+        RecordChange revocation = new RecordChange(Users.REVOCATIONS_TABLE, "token/1", new byte[0], 0);
+        a.write(List.of(revocation, change("x", "void")), 1);
+        copy(a, A, member);
+
+        b.write(List.of(removalOf(A)), 2);
+        copy(b, B, member);
+
+        assertThat(RecordRows.records(disk, Users.REVOCATIONS_TABLE, "").take(2))
+                .hasSize(1);
+        assertThat(value(disk, "x")).isNull();
+    }
+
+    @Test
+    void theChangesOfAnUntrustedOriginAreSkippedOnlyOnceARemovalIsKnown() {
+        PeerId stranger = TestPeer.newId();
+        RecordLog relay = openUncertain(new MemoryStore());
+        MemoryStore disk = new MemoryStore();
+        RecordLog reader = openUncertain(disk);
+        a.write(List.of(change("before", "1")), 1);
+        copy(a, stranger, relay);
+        copy(relay, B, reader);
+
+        reader.write(List.of(removalOf(A)), 2);
+        a.write(List.of(change("after", "1")), 3);
+        copy(a, stranger, relay);
+        copy(relay, B, reader);
+
+        assertThat(value(disk, "before")).isEqualTo("1");
+        assertThat(value(disk, "after")).isNull();
     }
 
     @Test
