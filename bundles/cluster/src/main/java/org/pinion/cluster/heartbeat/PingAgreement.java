@@ -83,6 +83,17 @@ final class PingAgreement implements MemberAgreement, MetricListener, AlertListe
     }
 
     @Override
+    public boolean expectsRecordsFrom(PeerId peer) {
+        RecordSync sync = records.now();
+        return !members.hasListened()
+                && applies()
+                && sync != null
+                && !sync.hasReceived()
+                && !sync.isRefused()
+                && sync.isOfferedBy(peer);
+    }
+
+    @Override
     public boolean isComplete() {
         if (!applies()) {
             return true;

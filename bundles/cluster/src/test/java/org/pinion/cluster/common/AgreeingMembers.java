@@ -20,6 +20,11 @@ import org.pinion.toolkit.internal.MemberAgreement;
 /** A cluster in which no removal is in doubt. The simulator has the other cases. */
 final class AgreeingMembers implements MemberAgreement {
     @Override
+    public boolean expectsRecordsFrom(PeerId peer) {
+        return false;
+    }
+
+    @Override
     public boolean isComplete() {
         return true;
     }

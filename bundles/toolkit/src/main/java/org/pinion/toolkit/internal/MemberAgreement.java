@@ -40,6 +40,9 @@ public interface MemberAgreement {
         return service != null && service.allowsDeletion();
     }
 
+    /** Whether this peer has just started, and is about to get records from another one, which may say whose changes to refuse. */
+    boolean expectsRecordsFrom(PeerId peer);
+
     /**
      * Reports that a peer offers changes of the pin set. If it counts as offline, it is awaited until its next ping.
      *

@@ -17,7 +17,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.Cid;
@@ -35,34 +38,67 @@ class ListedRemovedPeerTest {
     @AutoClose
     private final SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1);
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void itsUnpinDoesNotReturnThroughAMemberWithANewDatastore(boolean recordsAreLate) {
+    private SimulatedPeer remover;
+    private SimulatedPeer emptied;
+    private SimulatedPeer removed;
+
+    @BeforeEach
+    void pinOnThreePeers() {
         cluster.section("maintenance.trash").put("retention", "0s");
         cluster.start(3).settle();
-        SimulatedPeer remover = cluster.peer(0);
-        SimulatedPeer emptied = cluster.peer(1);
-        SimulatedPeer removed = cluster.peer(2);
+        remover = cluster.peer(0);
+        emptied = cluster.peer(1);
+        removed = cluster.peer(2);
         remover.operator()
                 .pin(Pin.of(CID, PinOptions.builder().replication(-1, -1).build()));
         cluster.settle();
+    }
+
+    private void startEmptyWithoutRecordsFor(Duration time) {
+        PeerImage.withNewStore(emptied).restore();
+        cluster.recordLog.hold(emptied);
+        emptied.start();
+        cluster.run(time);
+        cluster.recordLog.release();
+        cluster.settle();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 60})
+    void itsUnpinDoesNotReturnThroughAMemberWithANewDatastore(int secondsWithoutRecords) {
         cluster.partition(removed.index);
         cluster.settle();
         remover.operator().removePeer(removed.id.toString());
         removed.operator().unpin(CID);
         cluster.settle();
 
-        PeerImage.withNewStore(emptied).restore();
         cluster.partition(remover.index);
-        cluster.recordLog.hold(emptied);
-        emptied.start();
-        cluster.run(recordsAreLate ? Duration.ofMinutes(1) : Duration.ofSeconds(1));
-        cluster.recordLog.release();
-        cluster.settle();
+        startEmptyWithoutRecordsFor(Duration.ofSeconds(secondsWithoutRecords));
         cluster.partition();
         cluster.settle();
 
         assertThat(List.of(remover, emptied)).allMatch(member -> member.pin(CID).isPresent());
         assertThat(cluster.content.holders(CID)).contains(remover.index, emptied.index);
+    }
+
+    @Test
+    void aMemberWithANewDatastoreReadsTheRecordsBeforeItTakesPinsFromIt() {
+        remover.operator().removePeer(removed.id.toString());
+        cluster.settle();
+        List<Cid> later =
+                IntStream.rangeClosed(2, 9).mapToObj(TrackerFakes::cid).toList();
+        for (Cid cid : later) {
+            remover.operator()
+                    .pin(Pin.of(cid, PinOptions.builder().replication(1, 1).build()));
+            remover.operator().unpin(cid);
+        }
+        remover.operator().unpin(CID);
+        cluster.settle();
+        int nodes = cluster.pinLog.size();
+
+        startEmptyWithoutRecordsFor(Duration.ofSeconds(1));
+
+        assertThat(cluster.pinLog.size()).as("no unpin of a member is undone").isEqualTo(nodes);
+        assertThat(emptied.operator().list()).isEmpty();
     }
 }

@@ -306,7 +306,7 @@ final class CrdtPeer implements MergeTarget {
 
     private boolean admits(PeerId author) {
         RemoteChanges current = remote;
-        return current == null || current.admits(author);
+        return trust.isTrusted(author) && (current == null || current.admits(author));
     }
 
     /** Handles a peer that subscribed to the topic: it may need our heads, or have nodes that we lack. Thread-safe. */

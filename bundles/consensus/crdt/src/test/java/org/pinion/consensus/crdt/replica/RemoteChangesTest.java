@@ -67,6 +67,11 @@ class RemoteChangesTest {
         int announcements;
 
         @Override
+        public boolean expectsRecordsFrom(PeerId peer) {
+            return false;
+        }
+
+        @Override
         public boolean isComplete() {
             return complete;
         }
