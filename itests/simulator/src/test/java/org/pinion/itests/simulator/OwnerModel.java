@@ -68,6 +68,9 @@ final class OwnerModel {
         /** Whether no claim has begun since all members were without the pin, and without a possible owner. */
         boolean unpinned;
 
+        /** The owners with a quota that have ever claimed the content. A restored pin may be theirs alone. */
+        final Set<String> limited = new TreeSet<>();
+
         /** Whether a name may have the content as a version. */
         boolean named;
     }
@@ -124,6 +127,12 @@ final class OwnerModel {
         quotas.computeIfPresent(owner, (any, bytes) -> bytes - cluster.content.size(cid));
     }
 
+    private boolean mayBeRefused(Subject subject, String owner) {
+        return owner.equals(RandomRun.RESTORED)
+                ? subject.limited.stream().anyMatch(this::mayExceedQuota)
+                : mayExceedQuota(owner);
+    }
+
     private boolean mayExceedQuota(String owner) {
         return quotas.containsKey(owner)
                 && subjects.keySet().stream()
@@ -166,6 +175,9 @@ final class OwnerModel {
             subjects.get(cid).unpinned = false;
             subjects.get(cid).may.merge(owner, promise, Promise::weakest);
             cluster.content.withdrawn.remove(cid);
+            if (quotas.containsKey(owner)) {
+                subjects.get(cid).limited.add(owner);
+            }
         }
         command.onSuccess = () -> {
             if ((force != Force.IF_CURRENT || command.alone)
@@ -255,7 +267,7 @@ final class OwnerModel {
 
     /** Checks safety. It runs after every step. */
     void check() {
-        subjects.keySet().forEach(cid -> release(cid, this::mayExceedQuota));
+        subjects.forEach((cid, subject) -> release(cid, owner -> mayBeRefused(subject, owner)));
         boolean quiet = unsettled.stream().allMatch(Command::isOver) && cluster.isConverged();
         if (quiet) {
             unsettled.stream()
@@ -309,7 +321,8 @@ final class OwnerModel {
         Subject subject = subjects.get(cid);
         release(
                 cid,
-                owner -> mayExceedQuota(owner) || !subject.may.get(owner).until.isAfter(cluster.now()));
+                owner -> mayBeRefused(subject, owner)
+                        || !subject.may.get(owner).until.isAfter(cluster.now()));
         subject.stored.keySet().removeIf(owner -> !subject.may.get(owner).recursive);
         demand(subject.stored.isEmpty() || !cluster.content.holders(cid).isEmpty(), cid, "has lost its last copy");
         if (subject.stored.isEmpty()) {

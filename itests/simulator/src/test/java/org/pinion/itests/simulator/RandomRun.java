@@ -55,7 +55,7 @@ final class RandomRun {
     private static final String OPERATOR = "operator";
 
     /** Stands for whichever owners a restore has brought back. */
-    private static final String RESTORED = "restored";
+    static final String RESTORED = "restored";
 
     private static final String LIMITED = "carol";
     private static final List<String> USERS = List.of("alice", "bob", LIMITED);
