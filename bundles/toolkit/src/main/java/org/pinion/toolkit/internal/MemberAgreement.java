@@ -26,7 +26,10 @@ import org.pinion.ipld.multiformats.PeerId;
  */
 @ProviderType
 public interface MemberAgreement {
-    /** Whether this peer has had time to learn who the members are, and every other one is online and {@linkplain RemovalState#agreesWith agrees} with this peer. */
+    /**
+     * Whether this peer has had time to learn who the members are, and every other one is online and
+     * {@linkplain RemovalState#agreesWith agrees} with it.
+     */
     boolean isComplete();
 
     /** The members that have not been heard to agree since this peer started or was last alone. Nothing is deleted for others until they have. */

@@ -109,9 +109,9 @@ public final class RemoteChanges {
     }
 
     /**
-     * Whether to fetch the heads of a peer now. After a start the records come first, since they name the removed peers. A member
-     * that lacks this peer's removals may have nodes of a removed peer, and has to undo them first.
-     * A peer that is undoing such nodes itself takes all heads, because it needs the history that the removal names.
+     * Whether to fetch the heads of a peer now. After a start the records come first, since they name the removed peers. A member that lacks
+     * this peer's removals may have nodes of a removed peer, and has to undo them first. A peer that is undoing such nodes itself takes all
+     * heads, because it needs the history that the removal names.
      */
     public boolean admits(PeerId announcer) {
         MemberAgreement members = context.agreement().get();
