@@ -84,6 +84,9 @@ final class DuplicateIdentities implements ProblemSource {
             host.handle(ProcessFingerprint.PROTOCOL, stream -> ProcessFingerprint.answer(stream, instance));
         }
         Map<PeerId, List<Connection>> several = host == null ? Map.of() : withSeveralConnections(host);
+        if (several.isEmpty() && checks.isEmpty()) {
+            return;
+        }
         checks.keySet().retainAll(several.keySet());
         several.forEach(
                 (peer, connections) -> checks.computeIfAbsent(peer, key -> new Check()).connections = connections);

@@ -76,6 +76,9 @@ final class NamedPeers {
     }
 
     private Set<PeerId> peersAt(List<Multiaddr> addresses) {
+        if (addresses.isEmpty()) {
+            return new TreeSet<>();
+        }
         return addresses.stream()
                 .flatMap(address -> isName(address) ? resolve(address).stream() : Stream.of(address))
                 .flatMap(address -> address.peerId().stream())

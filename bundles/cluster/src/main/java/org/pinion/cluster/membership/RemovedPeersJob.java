@@ -82,10 +82,12 @@ final class RemovedPeersJob {
             return;
         }
         Set<PeerId> removedNow = list.removed();
-        removedNow.stream()
-                .filter(peer -> !removed.contains(peer) && !peer.equals(self))
-                .forEach(this::forget);
-        removed = removedNow;
+        if (!removedNow.equals(removed)) {
+            removedNow.stream()
+                    .filter(peer -> !removed.contains(peer) && !peer.equals(self))
+                    .forEach(this::forget);
+            removed = removedNow;
+        }
         Set<PeerId> now = new HashSet<>(current.peers());
         now.removeAll(removedNow);
         boolean hasMemberList = quorum.now() != null;
