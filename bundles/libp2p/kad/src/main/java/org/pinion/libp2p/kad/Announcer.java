@@ -15,6 +15,7 @@ package org.pinion.libp2p.kad;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -63,6 +64,9 @@ final class Announcer {
     private final List<Integer> taken;
     /** Runs of keys that no lookup has covered yet. */
     private final Deque<List<Place>> pending = new ArrayDeque<>();
+
+    /** The numbers of the keys that have been queued for a second attempt. */
+    private final BitSet repeated = new BitSet();
 
     private final CompletableFuture<List<Integer>> result = new CompletableFuture<>();
     private int running;
@@ -184,7 +188,13 @@ final class Announcer {
                             .filter(delivery -> delivery.getValue().getNow(false))
                             .map(Map.Entry::getKey)
                             .toList();
-                    if (takers.stream().filter(closest::contains).count() >= quorum) {
+                    long holders = takers.stream().filter(closest::contains).count();
+                    boolean few = found.named().size() >= width && holders < width / 2;
+                    if (holders >= quorum && few && !repeated.get(region.get(0).number)) {
+                        // The others may be dead, or an outage has begun. In that case the second attempt fails.
+                        region.forEach(place -> repeated.set(place.number));
+                        enqueue(region);
+                    } else if (holders >= quorum) {
                         region.forEach(place -> taken.set(place.number, takers.size()));
                     }
                 });

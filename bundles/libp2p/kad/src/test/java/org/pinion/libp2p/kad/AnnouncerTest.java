@@ -47,6 +47,7 @@ class AnnouncerTest {
         private int searches;
         private int mostAtOnce;
         private int deaf;
+        private Runnable afterLookup = () -> {};
 
         World(int count) {
             IntStream.range(0, count).mapToObj(TestPeers::peer).forEach(peer -> peers.put(peer, KadId.of(peer)));
@@ -76,7 +77,11 @@ class AnnouncerTest {
             List<PeerId> named = nearest(key);
             named.stream().filter(peer -> !dead.contains(peer)).forEach(onClosePeer);
             CompletableFuture<Neighbourhood> result = new CompletableFuture<>();
-            lookups.add(() -> result.complete(new Neighbourhood(named, nearest(key, peer -> !dead.contains(peer)))));
+            lookups.add(() -> {
+                Neighbourhood found = new Neighbourhood(named, nearest(key, peer -> !dead.contains(peer)));
+                afterLookup.run();
+                result.complete(found);
+            });
             mostAtOnce = Math.max(mostAtOnce, lookups.size());
             return result;
         }
@@ -147,6 +152,32 @@ class AnnouncerTest {
         assertThat(taken.get(0)).isZero();
         assertThat(world.peers.keySet()).noneMatch(peer -> world.holds(peer, keys.get(0)));
         assertThat(taken).filteredOn(count -> count == WIDTH).hasSizeGreaterThan(300);
+    }
+
+    @Test
+    void aKeyThatAnOutageLeftWithFewHoldersIsNotReportedAsProvided() {
+        World world = new World(300);
+        byte[] key = keys(1).get(0);
+        world.dead.addAll(world.nearest(key).subList(6, WIDTH));
+        CompletableFuture<List<Integer>> result = world.start(List.of(key));
+
+        // The first lookup has reached six of the closest peers when the outage begins.
+        world.afterLookup = () -> world.dead.addAll(world.peers.keySet());
+        while (!world.lookups.isEmpty()) {
+            world.lookups.remove().run();
+        }
+
+        assertThat(result).isCompletedWithValue(List.of(0));
+    }
+
+    @Test
+    void aKeyWithFewReachablePeersIsProvidedAfterOneMoreLookup() {
+        World world = new World(300);
+        byte[] key = keys(1).get(0);
+        world.dead.addAll(world.nearest(key).subList(6, WIDTH));
+
+        assertThat(world.provide(List.of(key))).containsExactly(WIDTH);
+        assertThat(world.searches).isEqualTo(2);
     }
 
     @Test
