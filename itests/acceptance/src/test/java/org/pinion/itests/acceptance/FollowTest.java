@@ -44,6 +44,9 @@ class FollowTest {
     private static final String CLUSTER = "their pictures";
     private static final Duration LIMIT = Duration.ofSeconds(40);
 
+    /** As for every other peer, whose start competes with those of other classes. */
+    private static final Duration START = Duration.ofMinutes(3);
+
     @TempDir
     private Path folder;
 
@@ -92,7 +95,7 @@ class FollowTest {
             try (ForeignProcess running = run()) {
                 Path socket = folder.resolve("followed").resolve(CLUSTER).resolve("api-socket");
                 // An earlier "list" would open the store itself, and the start would find the folder locked.
-                Await.until("the API is there", LIMIT, () -> Files.exists(socket) ? "" : "no socket", running::log);
+                Await.until("the API is there", START, () -> Files.exists(socket) ? "" : "no socket", running::log);
                 assertThat(fetched).as("one start asks once").hasValue(1);
                 awaitListed("pinned               " + cid + " picture", running);
                 assertThat(follow(CLUSTER).expectSuccess())
@@ -113,7 +116,7 @@ class FollowTest {
                 // The killed run has left its socket, and its lines in the log.
                 Await.until(
                         "the API is there again",
-                        LIMIT,
+                        START,
                         () -> running.log()
                                                 .lines()
                                                 .filter(line -> line.contains("RESTAPI (HTTP)"))
