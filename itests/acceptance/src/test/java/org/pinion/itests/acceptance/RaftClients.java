@@ -174,6 +174,6 @@ final class RaftClients {
                     return lists.stream().distinct().count() == 1 ? "" : "there are differences";
                 },
                 () -> peers.all().get(0).log());
-        assertThat(histories.values()).allMatch(PinHistory::isExplained);
+        assertThat(histories.values().stream().filter(history -> !history.isExplained())).as("histories that are not linearizable").isEmpty();
     }
 }

@@ -37,6 +37,7 @@ import org.pinion.consensus.raft.log.DataFolder;
 import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RecordCommand;
+import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.membership.MemberManager;
 import org.pinion.consensus.raft.membership.RaftReadiness;
 import org.pinion.consensus.raft.membership.RecordGate;
@@ -48,6 +49,7 @@ import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
+import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.ConditionalSender;
 import org.pinion.consensus.raft.writes.GroupCommit;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
@@ -87,6 +89,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final GroupCommit writes;
     private final GroupCommit recordWrites;
     private final GroupCommit conditionalWrites;
+    private final ConditionalSender conditionalSender;
     private final LeaderPinWrites leaderWrites;
     private final RecordStorage records;
     private final RecordGate recordGate;
@@ -148,9 +151,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
-        ConditionalSender sender =
-                new ConditionalSender(self, this, leaderWrites::commit, transport, forwarder, storage);
-        conditionalWrites = new GroupCommit(lane, sender, settings, answers, context.executors()::nanoTime);
+        conditionalSender = new ConditionalSender(self, this, leaderWrites, transport, forwarder, storage, lane);
+        conditionalWrites = new GroupCommit(lane, conditionalSender, settings, answers, context.executors()::nanoTime);
         members = new MemberManager(self, engine, transport, forwarder, recordGate, settings, context.executors());
         readiness = new RaftReadiness(engine, members, votes, lane, settings);
         transport.serve(this::handle);
@@ -175,26 +177,24 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         return switch (type) {
             case WRITE -> {
                 ByteBuffer request = ByteBuffer.wrap(content);
-                UUID client = new UUID(request.getLong(), request.getLong());
-                long number = request.getLong();
+                RequestId id = RequestId.read(request);
                 byte[] entry = new byte[request.remaining()];
                 request.get(entry);
                 // A malformed entry must never enter the log. LeaderPinWrites decodes those with pins.
                 if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
                     RecordCommand.decode(ByteBuffer.wrap(entry));
                 }
-                yield commitAsLeader(client, number, entry).thenApply(index -> {
+                yield commitAsLeader(id.client(), id.number(), entry).thenApply(index -> {
                     rpc.notifyCommit(sender); // The sender is waiting to apply this entry.
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
                 });
             }
             case CONDITIONAL_WRITE ->
-                leaderWrites
-                        .commit(ConditionalCommand.decode(ByteBuffer.wrap(content)))
-                        .thenApply(response -> {
-                            rpc.notifyCommit(sender);
-                            return response.encode();
-                        });
+                respond(sender, leaderWrites.commit(ConditionalCommand.decode(ByteBuffer.wrap(content))));
+            case IDENTIFIED_WRITE -> {
+                ByteBuffer request = ByteBuffer.wrap(content);
+                yield respond(sender, leaderWrites.commit(RequestId.read(request), ConditionalCommand.decode(request)));
+            }
             case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case STATUS -> CompletableFuture.completedFuture(engine.view().encode());
@@ -205,6 +205,13 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             }
             default -> engine.handle(sender, type, content);
         };
+    }
+
+    private CompletionStage<byte[]> respond(PeerId sender, CompletionStage<ConditionalResponse> committed) {
+        return committed.thenApply(response -> {
+            rpc.notifyCommit(sender);
+            return response.encode();
+        });
     }
 
     private CompletableFuture<Long> commitAsLeader(UUID client, long number, byte[] entry) {
@@ -222,6 +229,20 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     @Override
     public void changed(List<PinChange> changes) {
         feed.synced(changes);
+    }
+
+    @Override
+    public void entryApplied(RequestId id, long index, List<PinCommand> changes) {
+        if (started) {
+            conditionalSender.entryApplied(id, index, changes);
+        }
+    }
+
+    @Override
+    public void snapshotInstalled() {
+        if (started) {
+            conditionalSender.snapshotInstalled();
+        }
     }
 
     @Override
@@ -252,9 +273,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
 
     /** Submits a conditional change, and completes with its outcome. */
     CompletionStage<Boolean> write(ConditionalCommand change) {
-        return conditionalWrites
-                .submit(change)
-                .thenApply(done -> change.accepted().get());
+        return conditionalWrites.submit(change).thenCompose(done -> change.accepted());
     }
 
     /** Submits a change of a record. */
@@ -293,7 +312,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         return leader.equals(self)
                 ? commitAsLeader(client, number, entry)
                 : forwarder
-                        .forward(leader, RequestType.WRITE, GroupCommit.request(client, number, entry), timeout)
+                        .forward(leader, RequestType.WRITE, new RequestId(client, number).prependTo(entry), timeout)
                         .thenApply(index -> ByteBuffer.wrap(index).getLong());
     }
 

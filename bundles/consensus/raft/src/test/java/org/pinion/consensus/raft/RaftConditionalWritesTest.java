@@ -119,12 +119,66 @@ class RaftConditionalWritesTest {
     }
 
     @Test
-    void aFollowerComparesLocallyIfTheLeaderRunsAnEarlierRelease() {
+    void noIncrementIsLostIfTheLeaderRunsAnEarlierRelease() {
         try (TestCluster cluster = new TestCluster(folder)) {
             TestPeer a = cluster.start("a");
             TestPeer b = cluster.start("b");
-            a.hideConditionSupportFrom(b);
-            assertThat(race(b)).isEqualTo(60);
+            a.hideConditionSupportFrom(b, "1.1.0");
+            assertThat(race(a, b)).as("the leader still compares").isEqualTo(120);
+            a.hideConditionSupportFrom(b, "1.0.0");
+            Await.until(
+                    "b has caught up",
+                    TestPins.PATIENCE,
+                    () -> count(b.consensus().read(COUNTER)) == 120 ? "" : "not yet",
+                    () -> "");
+            assertThat(race(b)).as("the follower compares").isEqualTo(180);
         }
+    }
+
+    @Test
+    void anUnpinWhoseResponseIsLostWithTheLeaderSucceeds() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            TestPeer b = cluster.start("b");
+            cluster.start("c");
+            TestCluster.join(increment(b, 1));
+            CompletableFuture<Void> resume = withholdResponses(a);
+
+            CompletableFuture<Boolean> unpin = write(b, b.consensus().read(COUNTER), Intent.REMOVE);
+            TestPins.awaitPins(b, 0);
+            a.disconnect();
+            resume.complete(null);
+
+            assertThat(unpin.join()).isTrue();
+        }
+    }
+
+    @Test
+    void aPinWhoseResponseIsLostDoesNotUndoALaterUnpin() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            TestPeer b = cluster.start("b");
+            TestPeer c = cluster.start("c");
+            CompletableFuture<Void> resume = withholdResponses(a);
+
+            CompletableFuture<Boolean> pin = write(b, PinVersions.of(COUNTER, null), Intent.OPERATOR);
+            TestPins.awaitPins(b, 1);
+            CompletableFuture<Void> unpin =
+                    c.consensus().logUnpin(TestPins.pinOf(1)).toCompletableFuture();
+            TestPins.awaitPins(b, 0);
+            a.disconnect();
+            resume.complete(null);
+
+            assertThat(pin.join()).isTrue();
+            TestCluster.join(unpin);
+            assertThat(b.pins().get(COUNTER)).isEmpty();
+        }
+    }
+
+    /** A leader that cannot apply its entries still commits them, but does not respond until the result is completed. */
+    private static CompletableFuture<Void> withholdResponses(TestPeer leader) {
+        CompletableFuture<Void> resume = new CompletableFuture<>();
+        leader.beforeWrite(() -> TestCluster.join(resume));
+        return resume;
     }
 }

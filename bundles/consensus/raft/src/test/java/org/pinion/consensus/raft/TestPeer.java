@@ -225,9 +225,9 @@ final class TestPeer implements AutoCloseable {
         host.unhandle("/pinion/raft-records/1.0.0");
     }
 
-    /** Returns once the other peer takes this one for a release without conditional writes. */
-    void hideConditionSupportFrom(TestPeer other) {
-        String protocol = "/pinion/raft-conditions/1.0.0";
+    /** Returns once the other peer takes this one for a release without that version of conditional writes. */
+    void hideConditionSupportFrom(TestPeer other, String version) {
+        String protocol = "/pinion/raft-conditions/" + version;
         host.unhandle(protocol);
         Await.until(
                 "the other peer knows",

@@ -81,7 +81,6 @@ public final class RatisEngine implements AutoCloseable {
 
     private final PinStateMachine machine;
     private final ClientId client = ClientId.randomId();
-    private final UUID writer = UUID.randomUUID();
     private final AtomicLong calls = new AtomicLong();
 
     /** Spares each write the decoding of the leader's ID. */
@@ -289,12 +288,6 @@ public final class RatisEngine implements AutoCloseable {
                         .setType(RaftClientRequest.writeRequestType())
                         .build()))
                 .thenApply(RaftClientReply::getLogIndex);
-    }
-
-    /** Commits an entry with a fresh call ID, which bypasses the retry cache. Throws as {@link #requireLeader} does. */
-    public CompletableFuture<Long> commitInTerm(long term, byte[] entry) {
-        requireLeader(term);
-        return commit(writer, calls.incrementAndGet(), entry);
     }
 
     /** Changes the configuration to these members. Leader only. */

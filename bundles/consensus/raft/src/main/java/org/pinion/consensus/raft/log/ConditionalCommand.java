@@ -21,7 +21,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.ipld.multiformats.Cid;
@@ -45,13 +45,16 @@ import org.pinion.spi.state.PinCodec;
  * @param accepted the outcome, which the submitting peer sets before it completes the write
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record ConditionalCommand(PinCommand change, byte[] expected, AtomicBoolean accepted) implements LogCommand {
+public record ConditionalCommand(PinCommand change, byte[] expected, CompletableFuture<Boolean> accepted)
+        implements LogCommand {
     private static final int VERSION = 3;
 
     public static ConditionalCommand of(PinWrite write, PinCodec codec) {
         byte[] value = write.intent() == Intent.REMOVE ? null : codec.encode(write.pin());
         return new ConditionalCommand(
-                new PinCommand(write.pin().cid(), value), digest(write.read().stored(), codec), new AtomicBoolean());
+                new PinCommand(write.pin().cid(), value),
+                digest(write.read().stored(), codec),
+                new CompletableFuture<>());
     }
 
     private static byte[] digest(@Nullable Pin pin, PinCodec codec) {
@@ -76,6 +79,26 @@ public record ConditionalCommand(PinCommand change, byte[] expected, AtomicBoole
         return positions.stream().mapToObj(i -> group.get(i).change).toList();
     }
 
+    /** The inverse of {@link #changes}: returns the positions from which the changes of an entry were taken. */
+    public static BitSet positions(List<ConditionalCommand> group, List<PinCommand> entry) {
+        BitSet positions = new BitSet();
+        int next = 0;
+        for (int i = 0; i < group.size() && next < entry.size(); i++) {
+            PinCommand change = group.get(i).change;
+            if (change.cid().equals(entry.get(next).cid())
+                    && Arrays.equals(change.value(), entry.get(next).value())) {
+                positions.set(i);
+                next++;
+            }
+        }
+        return positions;
+    }
+
+    /** Encodes a request, which may be empty. */
+    public static byte[] encode(List<ConditionalCommand> group) {
+        return group.isEmpty() ? new byte[] {VERSION} : LogCommand.encode(group);
+    }
+
     /** Decodes a request; throws {@link IllegalArgumentException} if it is malformed. */
     public static List<ConditionalCommand> decode(ByteBuffer request) {
         if (!request.hasRemaining() || request.get() != VERSION) {
@@ -84,7 +107,7 @@ public record ConditionalCommand(PinCommand change, byte[] expected, AtomicBoole
         List<ConditionalCommand> group = new ArrayList<>();
         while (request.hasRemaining()) {
             group.add(new ConditionalCommand(
-                    PinCommand.readChange(request), PinCommand.read(request), new AtomicBoolean()));
+                    PinCommand.readChange(request), PinCommand.read(request), new CompletableFuture<>()));
         }
         return group;
     }

@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -42,6 +44,7 @@ import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.raft.log.LogDirectorySync;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RecordCommand;
+import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.snapshot.LazySnapshot;
 import org.pinion.consensus.raft.snapshot.SnapshotFile;
 import org.pinion.consensus.raft.storage.PinRemovals;
@@ -85,6 +88,12 @@ public final class PinStateMachine extends BaseStateMachine {
 
     /** Receives the state machine's events. Implementations must not block. */
     public interface Observer extends SnapshotFile.Listener {
+        /** An entry with pins has been applied. The applied index advances after this call. */
+        void entryApplied(RequestId id, long index, List<PinCommand> changes);
+
+        /** The leader's snapshot has replaced entries that were never reported. The applied index advances after this call. */
+        void snapshotInstalled();
+
         /** The leader or its term has changed. */
         void leaderChanged();
 
@@ -186,6 +195,7 @@ public final class PinStateMachine extends BaseStateMachine {
                         "installed the leader's snapshot as of entry {}: {} pins",
                         sent,
                         storage.pins().size());
+                observer.snapshotInstalled();
                 last = sent;
             }
             Files.delete(file);
@@ -220,10 +230,17 @@ public final class PinStateMachine extends BaseStateMachine {
             PinStorage.applied(batch, last);
             records.apply(batch, RecordCommand.decode(data), this::writeRecords);
         } else {
-            applyPins(PinCommand.decode(data), last);
+            List<PinCommand> changes = PinCommand.decode(data);
+            applyPins(changes, last);
+            observer.entryApplied(requestId(entry.getStateMachineLogEntry()), last.getIndex(), changes);
         }
         reached(last);
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    private static RequestId requestId(StateMachineLogEntryProto entry) {
+        ByteBuffer client = entry.getClientId().asReadOnlyByteBuffer();
+        return new RequestId(new UUID(client.getLong(), client.getLong()), entry.getCallId());
     }
 
     private void writeRecords(WriteBatch batch) {

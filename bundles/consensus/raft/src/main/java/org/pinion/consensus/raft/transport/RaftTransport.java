@@ -44,6 +44,9 @@ public final class RaftTransport implements AutoCloseable {
     /** Only advertised: it says that this peer serves {@link RequestType#CONDITIONAL_WRITE}. */
     private static final String CONDITIONS_PROTOCOL = "/pinion/raft-conditions/1.0.0";
 
+    /** Only advertised: it says that this peer serves {@link RequestType#IDENTIFIED_WRITE}. */
+    private static final String REQUEST_IDS_PROTOCOL = "/pinion/raft-conditions/1.1.0";
+
     private static final int THREADS = 16;
     private static final int MAX_QUEUED = 1024;
 
@@ -66,6 +69,7 @@ public final class RaftTransport implements AutoCloseable {
         // First, and removed last, so that no peer sees this one as an earlier release.
         host.handle(RECORDS_PROTOCOL, Stream::close);
         host.handle(CONDITIONS_PROTOCOL, Stream::close);
+        host.handle(REQUEST_IDS_PROTOCOL, Stream::close);
         host.handle(RaftFrame.PROTOCOL, this::accept);
     }
 
@@ -77,6 +81,11 @@ public final class RaftTransport implements AutoCloseable {
     /** Whether a peer supports conditional writes; empty unless it is connected and runs Raft. */
     public Optional<Boolean> supportsConditions(PeerId peer) {
         return supports(peer, CONDITIONS_PROTOCOL);
+    }
+
+    /** Whether a peer supports conditional writes with request IDs; empty unless it is connected and runs Raft. */
+    public Optional<Boolean> supportsRequestIds(PeerId peer) {
+        return supports(peer, REQUEST_IDS_PROTOCOL);
     }
 
     private Optional<Boolean> supports(PeerId peer, String protocol) {
@@ -150,6 +159,7 @@ public final class RaftTransport implements AutoCloseable {
         host.unhandle(RaftFrame.PROTOCOL);
         host.unhandle(RECORDS_PROTOCOL);
         host.unhandle(CONDITIONS_PROTOCOL);
+        host.unhandle(REQUEST_IDS_PROTOCOL);
         // Otherwise peers would keep using these streams and never reach an engine that is started later.
         inbound.forEach(stream -> stream.reset(Stream.RESET_NONE));
         channels.values().forEach(PeerChannel::close);

@@ -34,7 +34,9 @@ public enum RequestType {
     /** A request for a peer's view of the cluster. */
     STATUS(8),
     /** A follower forwards changes of the pin set with their conditions. */
-    CONDITIONAL_WRITE(9);
+    CONDITIONAL_WRITE(9),
+    /** A conditional write with a request ID, by which the follower recognizes its entry in the log. */
+    IDENTIFIED_WRITE(10);
 
     private static final RequestType[] ALL = values();
 

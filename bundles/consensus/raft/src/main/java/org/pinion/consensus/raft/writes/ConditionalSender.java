@@ -16,31 +16,42 @@ package org.pinion.consensus.raft.writes;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.engine.LeaderForwarder;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.LogCommand;
+import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Lane;
 
-/** Sends groups of {@link ConditionalCommand}s to the leader and stores the outcome in each. Thread-safe. */
+/**
+ * Sends groups of {@link ConditionalCommand}s to the leader, one at a time, and stores the outcome in each. An attempt that
+ * failed may have been committed, so a group is sent again only if this peer has caught up without finding its entry. Thread-safe.
+ */
 public final class ConditionalSender implements GroupCommit.Peer {
     private final PeerId self;
     private final GroupCommit.Peer unconditional;
-    private final Function<List<ConditionalCommand>, CompletionStage<ConditionalResponse>> asLeader;
+    private final LeaderPinWrites asLeader;
     private final RaftTransport transport;
     private final LeaderForwarder forwarder;
     private final PinStorage storage;
+    private final Lane lane;
+    private final AtomicLong attempts = new AtomicLong();
+    private volatile long pendingNumber;
+    private volatile @Nullable PendingGroup pending;
 
     /**
      * Creates a sender.
@@ -51,69 +62,113 @@ public final class ConditionalSender implements GroupCommit.Peer {
     public ConditionalSender(
             PeerId self,
             GroupCommit.Peer unconditional,
-            Function<List<ConditionalCommand>, CompletionStage<ConditionalResponse>> asLeader,
+            LeaderPinWrites asLeader,
             RaftTransport transport,
             LeaderForwarder forwarder,
-            PinStorage storage) {
+            PinStorage storage,
+            Lane lane) {
         this.self = self;
         this.unconditional = unconditional;
         this.asLeader = asLeader;
         this.transport = transport;
         this.forwarder = forwarder;
         this.storage = storage;
+        this.lane = lane;
     }
 
-    /** Ignores the client and number: a retry may accept other changes, so it must not get a cached response. */
     @Override
     public CompletionStage<Long> commit(
             PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout) {
-        List<ConditionalCommand> group =
-                changes.stream().map(ConditionalCommand.class::cast).toList();
+        RequestId id = new RequestId(client, attempts.incrementAndGet());
+        PendingGroup earlier = pending;
         try {
-            return send(leader, group, timeout).thenApply(response -> {
-                for (int i = 0; i < group.size(); i++) {
-                    group.get(i).accepted().set(response.accepted().get(i));
-                }
-                return response.index();
-            });
+            if (earlier != null && pendingNumber == number) {
+                return retry(leader, id, earlier, timeout);
+            }
+            PendingGroup group = new PendingGroup(
+                    changes.stream().map(ConditionalCommand.class::cast).toList(), id);
+            pending = group;
+            pendingNumber = number;
+            return send(leader, id, group.commands(), timeout).thenApply(group::complete);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private CompletionStage<ConditionalResponse> send(PeerId leader, List<ConditionalCommand> group, Duration timeout) {
+    /** Reports an entry with pins, before the applied index advances. */
+    public void entryApplied(RequestId id, long index, List<PinCommand> changes) {
+        PendingGroup group = pending;
+        if (group != null) {
+            group.entryApplied(id, index, changes);
+        }
+    }
+
+    /** Reports that a snapshot has replaced entries, before the applied index advances. */
+    public void snapshotInstalled() {
+        PendingGroup group = pending;
+        if (group != null) {
+            group.snapshotInstalled();
+        }
+    }
+
+    private CompletionStage<Long> retry(PeerId leader, RequestId id, PendingGroup group, Duration timeout) {
+        // An empty group adds no entry. Its response has the leader's last index.
+        return send(leader, id, List.of(), timeout)
+                .thenCompose(barrier -> catchUp(barrier.index(), timeout))
+                .thenComposeAsync(
+                        caughtUp -> {
+                            OptionalLong index = group.completeFromLog();
+                            return index.isPresent()
+                                    ? CompletableFuture.completedFuture(index.getAsLong())
+                                    : send(leader, id, group.commands(), timeout)
+                                            .thenApply(group::complete);
+                        },
+                        lane::executeAlways);
+    }
+
+    private CompletableFuture<Void> catchUp(long index, Duration timeout) {
+        return applied(index)
+                .copy()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(late -> {
+                    throw new ClusterException(
+                            ErrorCode.UNAVAILABLE, "this peer has not yet applied the log up to entry " + index, late);
+                });
+    }
+
+    private CompletionStage<ConditionalResponse> send(
+            PeerId leader, RequestId id, List<ConditionalCommand> group, Duration timeout) {
         if (leader.equals(self)) {
-            return asLeader.apply(group);
+            return asLeader.commit(id, group);
         }
         if (!transport.supportsConditions(leader).orElse(true)) {
-            return checkLocally(leader, group, timeout);
+            return checkLocally(leader, id, group, timeout);
         }
-        return forwarder
-                .forward(leader, RequestType.CONDITIONAL_WRITE, LogCommand.encode(group), timeout)
-                .thenApply(ConditionalResponse::decode)
-                .exceptionally(thrown -> {
-                    ClusterException failure = ClusterException.of(thrown);
-                    throw failure.code() == ErrorCode.NOT_SUPPORTED
-                            ? new ClusterException(
-                                    ErrorCode.UNAVAILABLE, leader + " has not identified itself yet", failure)
-                            : failure;
-                });
+        byte[] request = ConditionalCommand.encode(group);
+        CompletableFuture<byte[]> response =
+                transport.supportsRequestIds(leader).orElse(true)
+                        ? forwarder.forward(leader, RequestType.IDENTIFIED_WRITE, id.prependTo(request), timeout)
+                        : forwarder.forward(leader, RequestType.CONDITIONAL_WRITE, request, timeout);
+        return response.thenApply(ConditionalResponse::decode).exceptionally(thrown -> {
+            ClusterException failure = ClusterException.of(thrown);
+            throw failure.code() == ErrorCode.NOT_SUPPORTED
+                    ? new ClusterException(ErrorCode.UNAVAILABLE, leader + " has not identified itself yet", failure)
+                    : failure;
+        });
     }
 
     /** The fallback for a leader of an earlier release. It misses the concurrent writes of other peers. */
     private CompletionStage<ConditionalResponse> checkLocally(
-            PeerId leader, List<ConditionalCommand> group, Duration timeout) {
+            PeerId leader, RequestId id, List<ConditionalCommand> group, Duration timeout) {
         BitSet accepted = ConditionalCommand.check(group, storage, Set.of());
         if (accepted.isEmpty()) {
             return CompletableFuture.completedFuture(new ConditionalResponse(-1, accepted));
         }
         return unconditional
-                .commit(leader, UUID.randomUUID(), 1, ConditionalCommand.changes(group, accepted), timeout)
+                .commit(leader, id.client(), id.number(), ConditionalCommand.changes(group, accepted), timeout)
                 // The next group has to be compared with a state that includes this one.
-                .thenCompose(index -> applied(index)
-                        .copy()
-                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .handle((done, late) -> new ConditionalResponse(index, accepted)));
+                .thenCompose(index ->
+                        catchUp(index, timeout).handle((done, late) -> new ConditionalResponse(index, accepted)));
     }
 
     @Override

@@ -13,7 +13,6 @@
  */
 package org.pinion.consensus.raft.writes;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -337,15 +336,5 @@ public final class GroupCommit {
             lost.addAll(inFlight.done);
         }
         answers.complete(lost, new ClusterException(ErrorCode.UNAVAILABLE, "shutting down. Pin could not be written"));
-    }
-
-    /** Encodes the request that a follower forwards to the leader. */
-    public static byte[] request(UUID client, long number, byte[] entry) {
-        return ByteBuffer.allocate(3 * Long.BYTES + entry.length)
-                .putLong(client.getMostSignificantBits())
-                .putLong(client.getLeastSignificantBits())
-                .putLong(number)
-                .put(entry)
-                .array();
     }
 }

@@ -27,6 +27,7 @@ import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -45,6 +46,10 @@ public final class LeaderPinWrites {
      */
     private final Map<Cid, CompletableFuture<Long>> inFlight = new LinkedHashMap<>();
 
+    /** The client of the conditional writes that arrive without a request ID. */
+    private final UUID anonymousClient = UUID.randomUUID();
+
+    private long anonymousRequests;
     private long term;
 
     public LeaderPinWrites(RatisEngine engine, PinStorage storage, Duration timeout) {
@@ -60,8 +65,17 @@ public final class LeaderPinWrites {
         return track(changes, committed);
     }
 
-    /** Commits the changes whose conditions hold. Throws {@code UNAVAILABLE} unless this peer is a ready leader. */
+    /** Commits a conditional write that has no request ID, as followers of release 0.1.0 send it. */
     public synchronized CompletableFuture<ConditionalResponse> commit(List<ConditionalCommand> group) {
+        return commit(new RequestId(anonymousClient, ++anonymousRequests), group);
+    }
+
+    /**
+     * Commits the changes whose conditions hold. Throws {@code UNAVAILABLE} unless this peer is a ready leader.
+     *
+     * @param id must be new, because a retry may accept other changes than the entry in the engine's retry cache
+     */
+    public synchronized CompletableFuture<ConditionalResponse> commit(RequestId id, List<ConditionalCommand> group) {
         forgetSettled();
         engine.requireLeader(term);
         BitSet accepted = ConditionalCommand.check(group, storage, inFlight.keySet());
@@ -74,7 +88,8 @@ public final class LeaderPinWrites {
                     .completeOnTimeout(rejected, timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
         List<PinCommand> changes = ConditionalCommand.changes(group, accepted);
-        CompletableFuture<Long> committed = engine.commitInTerm(term, LogCommand.encode(changes));
+        engine.requireLeader(term);
+        CompletableFuture<Long> committed = engine.commit(id.client(), id.number(), LogCommand.encode(changes));
         return track(changes, committed).thenApply(index -> new ConditionalResponse(index, accepted));
     }
 
