@@ -51,6 +51,10 @@ public record MemberProfile(
     static final String RAFT = "raft";
     static final String CRDT = "crdt:";
 
+    public MemberProfile {
+        jobs = jobs == null ? null : List.copyOf(jobs);
+    }
+
     /** The profile of a peer without a replica controller. */
     public MemberProfile(String cluster, Role role, boolean repins) {
         this(cluster, role, repins, false);

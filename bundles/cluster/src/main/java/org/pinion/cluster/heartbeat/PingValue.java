@@ -26,6 +26,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
@@ -70,6 +71,13 @@ public record PingValue(
     private static final String REMOVALS = "removals";
     private static final String SETTINGS = "settings";
     private static final String ON = "on";
+
+    private static final int MAX_CACHED_VALUES = 256;
+    private static final int MAX_CACHED_CHARS = 4096;
+
+    /** A peer's value rarely changes, and a dozen checks and jobs read those of all peers after each ping. */
+    private static final Map<String, PingValue> PARSED =
+            Collections.synchronizedMap(new BoundedMap<>(MAX_CACHED_VALUES, true));
 
     /** The value of a peer that has announced nothing. */
     public static final PingValue UNKNOWN = new PingValue("", null, List.of(), new TreeMap<>(), Map.of(), "");
@@ -180,6 +188,17 @@ public record PingValue(
 
     /** Parses a value. Returns {@link #UNKNOWN} if it is malformed, or empty like that of a locally recorded ping. */
     public static PingValue parse(String json) {
+        PingValue value = PARSED.get(json);
+        if (value == null) {
+            value = parseUncached(json);
+            if (json.length() <= MAX_CACHED_CHARS) {
+                PARSED.put(json, value);
+            }
+        }
+        return value;
+    }
+
+    private static PingValue parseUncached(String json) {
         if (json.isEmpty()) {
             return UNKNOWN;
         }
