@@ -17,12 +17,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.owner.OwnerMarks;
-import org.pinion.spi.owner.PinOwners;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
@@ -44,11 +44,13 @@ final class InterruptedWriteJob implements Job.Step {
     private final RequestRecords records;
     private final RequestRows rows;
     private final SharedPins pins;
+    private final Consumer<Cid> ownersChanged;
 
     /** Since when each request has been awaited, by the monotonic clock. */
     private final Map<String, Long> missingSinceNanos = new HashMap<>();
 
-    InterruptedWriteJob(RequestServices services) {
+    InterruptedWriteJob(RequestServices services, Consumer<Cid> ownersChanged) {
+        this.ownersChanged = ownersChanged;
         this.services = services;
         records = services.records();
         rows = services.rows();
@@ -119,7 +121,7 @@ final class InterruptedWriteJob implements Job.Step {
             pins.claim(request, request.pin(), List.of(), List.of());
         } catch (ClusterException e) {
             LOG.debug("the interrupted request {} is left to the review of its pin", request.key(), e);
-            services.parts().of(PinOwners.class).get().changed(request.cid());
+            ownersChanged.accept(request.cid());
         }
     }
 }

@@ -69,7 +69,8 @@ final class RequestJobs implements StatusListener {
         sizes = new RequestSizeJobs(services, changes);
         due = new KeyQueue<>(services.executors(), MAX_DUE);
         checking = services.job("requests.changes", JobScope.EVERY_PEER).build(this::checkDue);
-        recovery = services.job("requests.recovery", JobScope.EVERY_PEER).build(new InterruptedWriteJob(services));
+        recovery = services.job("requests.recovery", JobScope.EVERY_PEER)
+                .build(new InterruptedWriteJob(services, this::ownersChanged));
         review = services.job("requests.review", JobScope.EVERY_PEER).build(new RequestReviewJob(services));
         Part<?>[] sources = {parts.of(Datastore.class), records.storage(), parts.of(PinCodec.class)};
         Stream.of(sources).forEach(part -> part.listen(indexer::missedChanges));
