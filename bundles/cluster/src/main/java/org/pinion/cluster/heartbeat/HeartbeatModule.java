@@ -54,7 +54,7 @@ public final class HeartbeatModule {
         services.add(MemberList.class, members, MetricListener.class, AlertListener.class);
         services.add(
                 MemberAgreement.class,
-                new PingAgreement(peer, members, pings::pingNow),
+                new RemovalAgreement(peer, members, pings::pingNow),
                 MetricListener.class,
                 AlertListener.class);
         services.add(PeerNames.class, new MemberNames(peer, members));

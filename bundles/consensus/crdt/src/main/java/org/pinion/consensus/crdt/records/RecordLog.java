@@ -52,14 +52,14 @@ final class RecordLog {
     private final RecordTrust trust;
     private final RecordLogRows rows;
     private final ProvisionalRecords provisional;
-    private final RecordFinalizer finalizer;
+    private final ProvisionalResolver resolver;
 
     RecordLog(Datastore store, RecordTrust trust) {
         this.store = store;
         this.trust = trust;
         rows = new RecordLogRows(store);
         provisional = new ProvisionalRecords(store);
-        finalizer = new RecordFinalizer(store, rows, provisional);
+        resolver = new ProvisionalResolver(store, rows, provisional);
     }
 
     /**
@@ -68,7 +68,7 @@ final class RecordLog {
      */
     List<RecordChange> write(List<RecordChange> changes, long nowMillis) {
         // What this peer has accepted from a peer before removing it stands, and precedes the removal in the log.
-        finalizer.confirm(changes.stream()
+        resolver.confirm(changes.stream()
                 .filter(RecordLog::isRemoval)
                 .flatMap(removal -> TrustRecord.ofRemoval(removal.key()).stream())
                 .map(TrustRecord::peer)
@@ -153,10 +153,10 @@ final class RecordLog {
     void settle(Consumer<List<RecordChange>> reverted) {
         try {
             if (hasProvisional() && trust.removalsApply()) {
-                finalizer.revertRemovedOrigins(reverted);
+                resolver.revertRemovedOrigins(reverted);
             }
             if (hasProvisional() && trust.isCertain()) {
-                finalizer.confirm(Set.copyOf(provisional.origins()));
+                resolver.confirm(Set.copyOf(provisional.origins()));
             }
         } catch (ClusterException e) {
             LOG.debug("the provisional records have to wait: {}", e.getMessage());
@@ -169,7 +169,7 @@ final class RecordLog {
 
     /** How often the positions in the logs of the other peers were reset. A stream that is older than that has to begin again. */
     int rewinds() {
-        return finalizer.rewinds();
+        return resolver.rewinds();
     }
 
     private static @Nullable RecordChange newer(RecordChange change, @Nullable RecordChange old) {

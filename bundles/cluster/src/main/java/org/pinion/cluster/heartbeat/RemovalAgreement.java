@@ -31,7 +31,7 @@ import org.pinion.toolkit.internal.MemberAgreement;
 import org.pinion.toolkit.internal.RemovalState;
 
 /** Compares the digests of removals in the pings of the members with this peer's own. Any thread. */
-final class PingAgreement implements MemberAgreement, MetricListener, AlertListener {
+final class RemovalAgreement implements MemberAgreement, MetricListener, AlertListener {
     private final MemberList members;
     private final Part<RemovalState> removals;
     private final Part<Consensus> consensus;
@@ -43,7 +43,7 @@ final class PingAgreement implements MemberAgreement, MetricListener, AlertListe
     /** The digest in each writer's last ping. It is empty for a peer of release 0.1.0, which has none. */
     private final Map<PeerId, String> announced = new ConcurrentHashMap<>();
 
-    PingAgreement(LocalPeer peer, MemberList members, Runnable ping) {
+    RemovalAgreement(LocalPeer peer, MemberList members, Runnable ping) {
         this.members = members;
         this.ping = ping;
         removals = peer.part(RemovalState.class);
