@@ -15,10 +15,10 @@
 # linter for each of them takes longer than the analysis.
 lint=$root/target/lint
 
-# Compiles the tests, and writes the class paths of the modules and of the linter.
+# Writes the class paths of the modules and of the linter.
 prepare_lint() {
     mkdir -p "$lint" &&
-        maven -T2 --fail-at-end "${compile_tests[@]}" dependency:build-classpath -Dmdep.outputFile=target/classpath -pl '!archetype/parent' &&
+        maven -T2 --fail-at-end dependency:build-classpath -Dmdep.outputFile=target/classpath -pl '!archetype/parent' &&
         maven -f etc/build/errorprone dependency:build-classpath -Dmdep.outputFile="$lint/linter"
 }
 
@@ -34,23 +34,23 @@ java_sources() {
 lint_class_path() {
     local module
     for module in $(modules); do
-        printf '%s\n' "$module"/target/{classes,test-classes}
+        echo "$module/target/classes"
     done
     for module in $(modules); do
         [ ! -e "$module/target/classpath" ] || { tr : '\n' <"$module/target/classpath" && echo; }
     done | grep '\.jar$' | awk '!seen[$0]++'
 }
 
-# error_prone FILE_WITH_SOURCES OPTION...
+# error_prone FILE_WITH_SOURCES SOURCE_PATH OPTION...
 error_prone() {
-    local sources=$1 jvm=() option
+    local sources=$1 source_path=$2 jvm=() option
     local checks=(-Xep:{MissingOverride,DefaultCharset,StreamResourceLeak,ReferenceEquality,NarrowingCompoundAssignment}:ERROR
         -Xep:{IntLongMath,EqualsGetClass,CatchAndPrintStackTrace,UnusedVariable,UnusedMethod,ThreadPriorityCheck,Finalize}:ERROR)
-    shift
+    shift 2
     while read -r option; do
         jvm+=("-J${option/ /=}")
     done <.mvn/jvm.config
-    "${jdk}javac" "${jvm[@]}" --release 17 -encoding UTF-8 -proc:none -implicit:none -sourcepath "$lint" -d "$lint/classes" \
+    "${jdk}javac" "${jvm[@]}" --release 17 -encoding UTF-8 -proc:none -implicit:none -sourcepath "$source_path" -d "$lint/classes" \
         -cp "$(lint_class_path | paste -s -d : -)" -processorpath "$(<"$lint/linter")" \
         -XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true \
         "-Xplugin:ErrorProne -XepDisableAllWarnings ${checks[*]} $*" "@$sources"
@@ -58,9 +58,11 @@ error_prone() {
 
 lint_java() {
     local status=0
+    prepare_lint || return
     java_sources main >"$lint/main"
     java_sources test | grep -vFx -f etc/build/lint-exempt.txt >"$lint/tests"
-    error_prone "$lint/main" -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false || status=1
-    error_prone "$lint/tests" -Xep:NullAway:OFF || status=1
+    error_prone "$lint/main" "$lint" -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false || status=1
+    # The exempt tests are read as sources, so a test run beside this one may compile them again.
+    error_prone "$lint/tests" "$(modules | sed 's,$,/src/test/java,' | paste -s -d : -)" -Xep:NullAway:OFF || status=1
     return "$status"
 }

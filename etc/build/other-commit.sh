@@ -46,13 +46,18 @@ build_commit() (
         "${install[@]}" -Ppackages -pl karaf-assembly/packages && mv karaf-assembly/packages/target/packages "$3" || return
     fi
     [ ! -d "$2" ] || return 0
-    mkdir unpacked && tar -xzf karaf-assembly/target/pinion-*.tar.gz -C unpacked && mv unpacked/* "$2" &&
+    # The folder appears by a rename, so an interrupted run leaves no incomplete one.
+    unpacked=$(mktemp -d "$2.XXXXXX") && tar -xzf karaf-assembly/target/pinion-*.tar.gz -C "$unpacked" &&
+        mv "$unpacked"/* "$2" && rmdir "$unpacked" &&
         PINION_WAIT_FOR_ARCHIVE=1 "$2/bin/ipfs-cluster-service" version
 )
 
+# What does not depend on the checkout, and so serves all clones on this machine.
+build_cache=${XDG_CACHE_HOME:-$HOME/.cache}/pinion-build
+
 # The last release, with which contracts are compared and from which peers are upgraded.
 last_release=$(grep -v '^#' "$root/etc/build/last-release.txt")
-last_release_folder=$root/target/tools/release-$last_release
+last_release_folder=$build_cache/release-$last_release
 
 # build_last_release [PACKAGES]
 build_last_release() {

@@ -106,7 +106,7 @@ class DeployTest {
     void noScriptHasACommonMistake() {
         check("shellcheck", """
                 cd ../..
-                shellcheck --severity=warning --external-sources pinion .ci/run etc/build/*.sh etc/deploy/*/*.sh karaf-assembly/packages/src/main/sh/* \
+                shellcheck --severity=warning --external-sources pinion .ci/run .ci/*.sh etc/build/*.sh etc/deploy/*/*.sh karaf-assembly/packages/src/main/sh/* \
                     karaf-assembly/packages/src/main/deb/control/{pre,post}*
                 """);
     }
