@@ -74,6 +74,9 @@ final class Browser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
+                // Without a GPU, a pulsing badge keeps a fifth of a core busy.
+                "--force-prefers-reduced-motion",
+                "--disable-features=SpareRendererForSitePerProcess",
                 "--window-size=1360,900",
                 "--user-data-dir=" + folder.resolve("profile"));
         options.addArguments(switches);

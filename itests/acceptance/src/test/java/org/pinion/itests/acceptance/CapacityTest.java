@@ -34,7 +34,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Sizes, the high-water mark and the size limit, with real peers. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CapacityTest {
 

@@ -25,7 +25,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The console, in a real browser, shows the events that a third-party bundle publishes. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class ConsoleEventsTest {
     private static final String SOURCE = """
             package herald;

@@ -25,7 +25,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The console, in a real browser, on a Raft cluster. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.RAFT)
 class ConsoleRaftTest {
     @Test
     void marksTheLeader(SharedClusters shared, @TempDir Path folder) {

@@ -46,7 +46,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The console in a real browser, on a running cluster of three. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class ConsoleTest {
     private static final List<String> VIEWS =
             List.of("overview", "pins", "peers", "maintenance", "activity", "metrics", "system");

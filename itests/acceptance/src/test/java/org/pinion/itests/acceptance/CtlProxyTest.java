@@ -49,7 +49,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
  */
 @Timeout(180)
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class CtlProxyTest {
     private static final String NAME = "peer.example";
     private static final String PASSWORD = "password";

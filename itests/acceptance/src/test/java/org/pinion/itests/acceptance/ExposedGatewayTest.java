@@ -41,7 +41,7 @@ import org.pinion.spi.denylist.Denylist;
 
 /** The gateway with the settings that {@code init} writes: its scope, and denylists. Only the holder stores the content. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class ExposedGatewayTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

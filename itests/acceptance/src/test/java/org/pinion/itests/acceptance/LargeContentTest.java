@@ -32,7 +32,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Content that is large enough for segments, between the embedded nodes of two peers. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
 class LargeContentTest {
     private static final int BYTES = 48 << 20;
 

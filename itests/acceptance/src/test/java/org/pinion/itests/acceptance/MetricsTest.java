@@ -50,7 +50,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** What Prometheus finds at three running peers, and whether etc/monitoring asks for what is there. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class MetricsTest {
     private static final Path MONITORING = Path.of("..", "..", "etc", "monitoring");
     private static final Pattern SERIES = Pattern.compile("\\b(?:ipfscluster|pinion|process)_[a-z0-9_]+\\b");

@@ -40,7 +40,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Under CRDT, content reaches its holders and survives whatever changes its allocations. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MovingContentTest {
     private static final Random RANDOM = new Random(1);

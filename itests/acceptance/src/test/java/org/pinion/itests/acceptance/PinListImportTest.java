@@ -28,7 +28,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Lists of CIDs through the console. {@link ReverseProxyTest} sends a long one through ctl. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 @Timeout(300)
 class PinListImportTest {
     @TempDir

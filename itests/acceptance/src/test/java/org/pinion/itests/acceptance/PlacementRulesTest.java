@@ -35,7 +35,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Placement rules through ctl and REST, on two peers in the region eu and one in us. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class PlacementRulesTest {
     private static final String UNPINNED = RaftPeers.cid("never pinned by PlacementRulesTest");
 

@@ -174,6 +174,8 @@ final class RaftClients {
                     return lists.stream().distinct().count() == 1 ? "" : "there are differences";
                 },
                 () -> peers.all().get(0).log());
-        assertThat(histories.values().stream().filter(history -> !history.isExplained())).as("histories that are not linearizable").isEmpty();
+        assertThat(histories.values().stream().filter(history -> !history.isExplained()))
+                .as("histories that are not linearizable")
+                .isEmpty();
     }
 }

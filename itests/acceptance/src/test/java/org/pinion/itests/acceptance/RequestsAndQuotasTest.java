@@ -44,7 +44,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The requests and quotas of users on real peers. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster({SharedClusters.Kind.RAFT, SharedClusters.Kind.WITH_USERS})
 class RequestsAndQuotasTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration PATIENCE = Duration.ofSeconds(60);

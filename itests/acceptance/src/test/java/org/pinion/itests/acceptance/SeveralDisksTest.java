@@ -31,7 +31,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The life of a disk in a running peer. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
 class SeveralDisksTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MEGABYTE = 1_000_000;

@@ -33,7 +33,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** A gateway serves a published site of which it has no copy while one of the two holders does not respond. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class SiteOfPausedHolderTest {
     @TempDir
     Path folder;

@@ -41,7 +41,7 @@ import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Three daemons with embedded IPFS nodes keep one pin set. */
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class ThreePeersTest {
     private static final String UNKNOWN = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
 

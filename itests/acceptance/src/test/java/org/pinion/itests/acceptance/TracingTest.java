@@ -34,7 +34,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** One request is one trace, through all peers that work for it. */
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.CRDT)
 class TracingTest {
     private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -43,7 +43,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
  * at any peer. The case of the full store runs first, while the stores are empty.
  */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TrashAndGcTest {
     @TempDir

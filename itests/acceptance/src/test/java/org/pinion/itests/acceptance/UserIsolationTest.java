@@ -42,7 +42,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Two users with the role {@code own} on one peer: neither can see or change the other's requests, through any API. */
 @Extended
-@UsesSharedCluster
+@UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
 @Timeout(180)
 class UserIsolationTest {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -22,6 +22,9 @@ public final class Await {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration MAX_PAUSE = Duration.ofMillis(400);
 
+    /** A long wait polls less often, and ends at most 2% later for it. */
+    private static final int BACKOFF_DIVISOR = 50;
+
     private Await() {}
 
     /** A condition that says why it does not hold; empty = it holds. */
@@ -37,7 +40,8 @@ public final class Await {
      * @throws AssertionError at the deadline, with the last reason and {@code details}
      */
     public static void until(String what, Duration deadline, Condition condition, Supplier<String> details) {
-        long end = System.nanoTime() + deadline.toNanos();
+        long start = System.nanoTime();
+        long end = start + deadline.toNanos();
         String last;
         do {
             long began = System.nanoTime();
@@ -50,7 +54,9 @@ public final class Await {
                 return;
             }
             // A condition that starts a program would otherwise take a whole processor from what it waits for.
-            LockSupport.parkNanos(Math.max(PAUSE.toNanos(), Math.min(System.nanoTime() - began, MAX_PAUSE.toNanos())));
+            long now = System.nanoTime();
+            long backoff = Math.max(now - began, (now - start) / BACKOFF_DIVISOR);
+            LockSupport.parkNanos(Math.max(PAUSE.toNanos(), Math.min(backoff, MAX_PAUSE.toNanos())));
         } while (System.nanoTime() < end);
         throw new AssertionError(
                 "not within " + deadline.toSeconds() + " s: " + what + "; last seen: " + last + "\n" + details.get());

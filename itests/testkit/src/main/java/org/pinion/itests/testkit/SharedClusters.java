@@ -29,8 +29,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The clusters that the classes marked {@link UsesSharedCluster} share. Each is started on first use and runs until the end of the
- * test run. Its peers have an embedded IPFS node and all APIs, at the ports that {@link TestPeer#port} returns.
+ * The clusters that the classes marked {@link UsesSharedCluster} share. Each is started on first use and runs until a class
+ * begins that does not name it. Its peers have an embedded IPFS node and all APIs, at the ports that {@link TestPeer#port} returns.
  *
  * <p>A class gets a cluster with all peers running, their first settings, and no names, pins or blocks. So a test may change settings
  * and stop peers, although each stop costs a start. It undoes what the reset does not, such as policies, rules, drains and installed
@@ -40,9 +40,13 @@ public final class SharedClusters implements AutoCloseable {
     /** The administrator's token in {@link #withUsers()}. */
     public static final String ADMIN_TOKEN = "5ec2e7ad".repeat(8);
 
-    private enum Kind {
+    /** The clusters, in the order in which their classes run. */
+    public enum Kind {
+        /** See {@link SharedClusters#crdt()}. */
         CRDT(3),
+        /** See {@link SharedClusters#raft()}. */
         RAFT(3),
+        /** See {@link SharedClusters#withUsers()}. */
         WITH_USERS(2);
 
         private final int peers;
@@ -56,6 +60,8 @@ public final class SharedClusters implements AutoCloseable {
     private final Set<Kind> usedByThisClass = EnumSet.noneOf(Kind.class);
     private final Map<TestPeer, ObjectNode> firstConfigurations = new HashMap<>();
     private final List<Path> folders = new ArrayList<>();
+
+    private Set<Kind> declared = Set.of();
 
     SharedClusters() {}
 
@@ -78,6 +84,9 @@ public final class SharedClusters implements AutoCloseable {
     }
 
     private TestCluster get(Kind kind) {
+        if (!declared.contains(kind)) {
+            throw new IllegalStateException("add " + kind + " to the @UsesSharedCluster of this test class");
+        }
         TestCluster used = running.get(kind);
         if (used != null && usedByThisClass.contains(kind)) {
             return used;
@@ -142,9 +151,16 @@ public final class SharedClusters implements AutoCloseable {
         }
     }
 
-    /** Marks the end of a test class. The clusters are reset when the next one asks for them. */
-    void release() {
+    /** Marks the start of a test class. Its clusters are reset when it asks for them, and the others end. */
+    void beginClass(Set<Kind> kinds) {
+        declared = kinds;
         usedByThisClass.clear();
+        running.forEach((kind, cluster) -> {
+            if (!kinds.contains(kind)) {
+                cluster.close();
+            }
+        });
+        running.keySet().retainAll(kinds);
     }
 
     /** Ends all peers and deletes their folders. JUnit calls this at the end of the run. */

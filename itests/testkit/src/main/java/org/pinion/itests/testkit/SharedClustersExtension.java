@@ -13,13 +13,15 @@
  */
 package org.pinion.itests.testkit;
 
-import org.junit.jupiter.api.extension.AfterAllCallback;
+import java.util.Set;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Keeps the {@link SharedClusters} for the whole test run, and tells them when a class has ended. */
-final class SharedClustersExtension implements ParameterResolver, AfterAllCallback {
+/** Keeps the {@link SharedClusters} for the whole test run, and tells them when a class begins. */
+final class SharedClustersExtension implements ParameterResolver, BeforeAllCallback {
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         return parameter.getParameter().getType() == SharedClusters.class;
@@ -31,8 +33,9 @@ final class SharedClustersExtension implements ParameterResolver, AfterAllCallba
     }
 
     @Override
-    public void afterAll(ExtensionContext context) {
-        clusters(context).release();
+    public void beforeAll(ExtensionContext context) {
+        AnnotationSupport.findAnnotation(context.getTestClass(), UsesSharedCluster.class)
+                .ifPresent(uses -> clusters(context).beginClass(Set.of(uses.value())));
     }
 
     private static SharedClusters clusters(ExtensionContext context) {

@@ -29,4 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Retention(RetentionPolicy.RUNTIME)
 @Execution(ExecutionMode.SAME_THREAD)
 @ExtendWith(SharedClustersExtension.class)
-public @interface UsesSharedCluster {}
+public @interface UsesSharedCluster {
+    /** The clusters that the class uses. The others end before it runs; see {@link SharedClusterOrder}. */
+    SharedClusters.Kind[] value();
+}

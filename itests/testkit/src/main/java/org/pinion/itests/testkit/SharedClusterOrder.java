@@ -1,0 +1,43 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.testkit;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import org.junit.jupiter.api.ClassDescriptor;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.ClassOrdererContext;
+
+/**
+ * Runs the classes that use the same {@linkplain SharedClusters shared cluster} one after the other, so that it starts once and
+ * ends when they are done. An idle test peer costs about 4% of a core. Classes keep their order otherwise.
+ */
+public final class SharedClusterOrder implements ClassOrderer {
+    /** JUnit calls this if {@code junit.jupiter.testclass.order.default} names the class. */
+    public SharedClusterOrder() {}
+
+    @Override
+    public void orderClasses(ClassOrdererContext context) {
+        context.getClassDescriptors().sort(Comparator.comparingDouble(SharedClusterOrder::position));
+    }
+
+    /** A class with two clusters comes between the classes of either. */
+    private static double position(ClassDescriptor testClass) {
+        return testClass.findAnnotation(UsesSharedCluster.class).stream()
+                .flatMap(uses -> Arrays.stream(uses.value()))
+                .mapToInt(SharedClusters.Kind::ordinal)
+                .average()
+                .orElse(-1);
+    }
+}
