@@ -63,6 +63,7 @@ lint_java() {
     java_sources test | grep -vFx -f etc/build/lint-exempt.txt >"$lint/tests"
     error_prone "$lint/main" "$lint" -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false || status=1
     # The exempt tests are read as sources, so a test run beside this one may compile them again.
-    error_prone "$lint/tests" "$(modules | sed 's,$,/src/test/java,' | paste -s -d : -)" -Xep:NullAway:OFF || status=1
+    error_prone "$lint/tests" "$(modules | sed 's,$,/src/test/java,' | paste -s -d : -)" -Xep:NullAway:OFF \
+        "-XepExcludedPaths:.*/($(grep '^[^#].*\.java$' etc/build/lint-exempt.txt | paste -s -d '|' -))" || status=1
     return "$status"
 }
