@@ -112,12 +112,13 @@ final class Browser implements AutoCloseable {
         driver.get(console + "#/" + view);
     }
 
-    /** Drops a file or folder of this machine onto the page. */
+    /** Drops a file or folder of this machine onto the page, in the moment in which the pointer enters another element. */
     void drop(Path path) {
         Map<String, Object> data =
                 Map.of("items", List.of(), "files", List.of(path.toString()), "dragOperationsMask", 1);
         for (String type : List.of("dragEnter", "dragOver", "drop")) {
-            driver.executeCdpCommand("Input.dispatchDragEvent", Map.of("type", type, "x", 300, "y", 300, "data", data));
+            int x = type.equals("drop") ? 300 : 5;
+            driver.executeCdpCommand("Input.dispatchDragEvent", Map.of("type", type, "x", x, "y", 300, "data", data));
         }
     }
 

@@ -213,6 +213,8 @@ function hasFiles(event) {
 }
 
 addEventListener('dragenter', (event) => {
+  // A drop can follow at once, without a dragover. The browser would open the file unless this event has accepted it.
+  hasFiles(event) && event.preventDefault();
   if (hasFiles(event) && hasRole('add')) {
     depth++;
     cover.hidden = document.querySelector('dialog[open]') !== null;
