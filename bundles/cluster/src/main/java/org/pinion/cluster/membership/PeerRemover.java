@@ -248,14 +248,22 @@ final class PeerRemover implements PeerRemoval {
             checkSecrets();
             PeerEvacuation mover = evacuation(peer);
             reachable = isReachable(peer);
-            if (reachable && !force && !crdt.wasRemoved(peer)) {
-                catchUp(peer);
+            if (needsDrain()) {
                 PeerEvacuation.Job started = mover.drain(peer, () -> catchUp(peer));
                 drain = started;
                 step = () -> drain(started, mover);
             } else {
                 step = () -> remove(mover);
             }
+        }
+
+        /** A peer whose membership an earlier attempt has ended may still run, but cannot be drained. */
+        private boolean needsDrain() {
+            if (!reachable || force || crdt.wasRemoved(peer)) {
+                return false;
+            }
+            catchUp(peer);
+            return !catchUp.hasLeftQuorum(peer);
         }
 
         private void checkSecrets() {

@@ -93,6 +93,13 @@ final class RemovalCatchUp {
         }
     }
 
+    /** Whether Raft's configuration lacks a peer. Throws while Raft is not running, and is false under CRDT. */
+    boolean hasLeftQuorum(PeerId peer) {
+        Quorum members = quorum.now();
+        return members != null
+                && members(members).noneMatch(member -> member.peer().equals(peer));
+    }
+
     private static Stream<QuorumState.Member> members(Quorum quorum) {
         return BlockingWaits.awaitWrite(quorum.state()).members().stream();
     }
