@@ -68,6 +68,11 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     private final SimulatedRecordLog records;
     private final RecordExchange exchange;
     private final Map<SetKey, PinOperation> group = new LinkedHashMap<>();
+
+    /** The daemon adds the peers of {@code --bootstrap} to {@code trusted_peers}. */
+    private final List<PeerId> bootstrap =
+            peer.bootstrap.stream().map(contact -> contact.id).toList();
+
     private boolean received;
     private boolean postponed;
 
@@ -250,8 +255,8 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
 
     @Override
     public boolean isTrusted(PeerId other) {
-        trusted.configure(
-                listing(peer.trusts.test(TrustTables.STRANGER), peer.trusts.test(other) ? Set.of(other) : Set.of()));
+        boolean listed = bootstrap.contains(other) || peer.trusts.test(other);
+        trusted.configure(listing(peer.trusts.test(TrustTables.STRANGER), listed ? Set.of(other) : Set.of()));
         return trusted.isTrusted(other);
     }
 
