@@ -34,11 +34,11 @@ mutated_classes() {
 
 # killing_tests MODULE: its own tests, and those of the simulator if that runs the module.
 killing_tests() {
-    local bundle=${1#bundles/} folders=("$1/src/test/java")
+    local bundle=${1#bundles/} folders=("$1/src")
     if grep -qF ">org.pinion.${bundle//\//.}<" itests/simulator/pom.xml; then
         folders+=(itests/simulator/src/test/java)
     fi
-    find "${folders[@]}" -name '*Test.java' ! -name RepeatedRunTest.java | class_names
+    find "${folders[@]}" -path '*/src/test/java/*Test.java' ! -name RepeatedRunTest.java | class_names
 }
 
 # run_mutations [MODULE...]

@@ -74,7 +74,7 @@ final class Browser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
-                // Without a GPU, a pulsing badge keeps a fifth of a core busy.
+                // Without a GPU, animations cost CPU time that the peers need.
                 "--force-prefers-reduced-motion",
                 "--disable-features=SpareRendererForSitePerProcess",
                 "--window-size=1360,900",

@@ -56,7 +56,8 @@ class LauncherScriptsTest {
     @Test
     void noScriptNeedsANewerBashThanThatOfMacOs() throws IOException {
         List<Path> scripts = new ArrayList<>(List.of(ROOT.resolve("pinion"), ROOT.resolve(".ci/run")));
-        for (String tree : List.of("etc", "karaf-assembly/src/main/bin", "karaf-assembly/packages/src/main/sh")) {
+        for (String tree :
+                List.of(".ci", "etc", "karaf-assembly/src/main/bin", "karaf-assembly/packages/src/main/sh")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(tree))) {
                 files.filter(file -> !file.toString().contains("node_modules") && Files.isRegularFile(file))
                         .filter(file -> file.toString().endsWith(".sh")
