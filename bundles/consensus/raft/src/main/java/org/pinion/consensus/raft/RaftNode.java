@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -49,7 +48,6 @@ import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
-import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.ConditionalSender;
 import org.pinion.consensus.raft.writes.GroupCommit;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
@@ -66,9 +64,7 @@ import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One run of the Raft engine: wires its parts together, routes writes to the leader and serves other peers' requests.
- */
+/** One run of the Raft engine: wires its parts together, and routes writes to the leader. */
 final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final int MAX_TASKS = 8192;
@@ -82,7 +78,6 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final Lane lane;
     private final Answers answers;
     private final ChangeFeed feed;
-    private final Libp2pRaftRpc rpc;
     private final PinStateMachine machine;
     private final RatisEngine engine;
     private final LeaderForwarder forwarder;
@@ -90,7 +85,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final GroupCommit recordWrites;
     private final GroupCommit conditionalWrites;
     private final ConditionalSender conditionalSender;
-    private final LeaderPinWrites leaderWrites;
+    private final RaftRequestHandler requests;
     private final RecordStorage records;
     private final RecordGate recordGate;
     private final VoteGate votes;
@@ -129,6 +124,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         feed = new ChangeFeed(context.listeners());
         lane = context.executors().lane("consensus.raft", MAX_TASKS);
         answers = Answers.atOnce(context.executors(), "consensus.raft.answers");
+        Libp2pRaftRpc rpc;
         try {
             TreeSet<PeerId> founders = new TreeSet<>(settings.initPeerset());
             founders.add(self);
@@ -150,12 +146,13 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         forwarder = new LeaderForwarder(transport, engine);
         writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
-        leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
+        LeaderPinWrites leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
         conditionalSender = new ConditionalSender(self, this, leaderWrites, transport, forwarder, storage, lane);
         conditionalWrites = new GroupCommit(lane, conditionalSender, settings, answers, context.executors()::nanoTime);
         members = new MemberManager(self, engine, transport, forwarder, recordGate, settings, context.executors());
         readiness = new RaftReadiness(engine, members, votes, lane, settings);
-        transport.serve(this::handle);
+        requests = new RaftRequestHandler(engine, rpc, leaderWrites, members, recordGate, votes);
+        transport.serve(requests::handle);
         votes.watch(engine);
         readiness.check();
         started = true;
@@ -171,59 +168,6 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             LOG.debug("the unpins that were deferred during the catch-up have to wait: {}", e.getMessage());
             lane.schedule(RELEASE_RETRY, this::releaseUnpins);
         }
-    }
-
-    private CompletionStage<byte[]> handle(PeerId sender, RequestType type, byte[] content) throws IOException {
-        return switch (type) {
-            case WRITE -> {
-                ByteBuffer request = ByteBuffer.wrap(content);
-                RequestId id = RequestId.read(request);
-                byte[] entry = new byte[request.remaining()];
-                request.get(entry);
-                // A malformed entry must never enter the log. LeaderPinWrites decodes those with pins.
-                if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
-                    RecordCommand.decode(ByteBuffer.wrap(entry));
-                }
-                yield commitAsLeader(id.client(), id.number(), entry).thenApply(index -> {
-                    rpc.notifyCommit(sender); // The sender is waiting to apply this entry.
-                    return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
-                });
-            }
-            case CONDITIONAL_WRITE ->
-                respond(sender, leaderWrites.commit(ConditionalCommand.decode(ByteBuffer.wrap(content))));
-            case IDENTIFIED_WRITE -> {
-                ByteBuffer request = ByteBuffer.wrap(content);
-                yield respond(sender, leaderWrites.commit(RequestId.read(request), ConditionalCommand.decode(request)));
-            }
-            case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
-            case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
-            case STATUS -> CompletableFuture.completedFuture(engine.view().encode());
-            case VOTE -> {
-                recordGate.checkCandidate(sender);
-                votes.requireVoter();
-                yield engine.handle(sender, type, content);
-            }
-            default -> engine.handle(sender, type, content);
-        };
-    }
-
-    private CompletionStage<byte[]> respond(PeerId sender, CompletionStage<ConditionalResponse> committed) {
-        return committed.thenApply(response -> {
-            rpc.notifyCommit(sender);
-            return response.encode();
-        });
-    }
-
-    private CompletableFuture<Long> commitAsLeader(UUID client, long number, byte[] entry) {
-        if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
-            try {
-                recordGate.admitRecords(engine::members);
-            } catch (ClusterException refused) {
-                return CompletableFuture.failedFuture(refused);
-            }
-            return engine.commit(client, number, entry);
-        }
-        return leaderWrites.commit(client, number, entry);
     }
 
     @Override
@@ -307,12 +251,12 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
 
     @Override
     public CompletionStage<Long> commit(
-            PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout) {
+            PeerId leader, RequestId id, List<? extends LogCommand> changes, Duration timeout) {
         byte[] entry = LogCommand.encode(changes);
         return leader.equals(self)
-                ? commitAsLeader(client, number, entry)
+                ? requests.commitAsLeader(id, entry)
                 : forwarder
-                        .forward(leader, RequestType.WRITE, new RequestId(client, number).prependTo(entry), timeout)
+                        .forward(leader, RequestType.WRITE, id.prependTo(entry), timeout)
                         .thenApply(index -> ByteBuffer.wrap(index).getLong());
     }
 

@@ -52,14 +52,14 @@ final class RecordLog {
     private final RecordTrust trust;
     private final RecordLogRows rows;
     private final ProvisionalRecords provisional;
-    private final ProvisionalResolver resolver;
+    private final ProvisionalRecordResolver resolver;
 
     RecordLog(Datastore store, RecordTrust trust) {
         this.store = store;
         this.trust = trust;
         rows = new RecordLogRows(store);
         provisional = new ProvisionalRecords(store);
-        resolver = new ProvisionalResolver(store, rows, provisional);
+        resolver = new ProvisionalRecordResolver(store, rows, provisional);
     }
 
     /**

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +50,7 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.log.RatisFiles;
+import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
 import org.pinion.consensus.raft.replication.Libp2pRpcType;
 import org.pinion.consensus.raft.replication.ReplicationGuard;
@@ -271,19 +271,13 @@ public final class RatisEngine implements AutoCloseable {
                         Math.max(0, highestCommitIndex() - applied)));
     }
 
-    /**
-     * Commits an entry and returns its index. A retry with the same client and number is committed only once. Leader
-     * only.
-     *
-     * @param from the client's ID, which is random for each start of a peer
-     * @param number the sequence number of the client's request
-     */
-    public CompletableFuture<Long> commit(UUID from, long number, byte[] entry) {
+    /** Commits an entry and returns its index. A retry with the same ID is committed only once. Leader only. */
+    public CompletableFuture<Long> commit(RequestId id, byte[] entry) {
         return reply(() -> direct.submitClientRequestAsync(RaftClientRequest.newBuilder()
-                        .setClientId(ClientId.valueOf(from))
+                        .setClientId(ClientId.valueOf(id.client()))
                         .setServerId(self)
                         .setGroupId(RatisFiles.GROUP)
-                        .setCallId(number)
+                        .setCallId(id.number())
                         .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
                         .setType(RaftClientRequest.writeRequestType())
                         .build()))

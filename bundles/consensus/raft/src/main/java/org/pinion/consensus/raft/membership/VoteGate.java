@@ -13,15 +13,10 @@
  */
 package org.pinion.consensus.raft.membership;
 
-import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.support.MemberStatus;
@@ -55,18 +50,12 @@ public final class VoteGate {
     private final RaftTransport transport;
     private final PinStorage storage;
     private final Lane lane;
-    private final FounderFile founder;
-
-    /** The last response of each other member. All of them are newer than whatever this peer has lost. */
-    private final Map<PeerId, MemberStatus> others = new ConcurrentHashMap<>();
+    private final VoteEligibility eligibility;
 
     private volatile boolean abstaining;
 
-    /** The first status of the current leader; later ones would be a moving target. Confined to the lane. */
-    private @Nullable MemberStatus target;
-
     public VoteGate(PeerId self, RaftTransport transport, PinStorage storage, Lane lane, FounderFile founder) {
-        this.founder = founder;
+        eligibility = new VoteEligibility(self, founder);
         this.self = self;
         this.transport = transport;
         this.storage = storage;
@@ -98,8 +87,7 @@ public final class VoteGate {
         CompletableFuture.allOf(members.stream().map(this::poll).toArray(CompletableFuture[]::new))
                 .whenComplete((all, unreachable) -> lane.executeAlways(() -> {
                     lane.schedule(POLL_INTERVAL, () -> watch(engine));
-                    MemberStatus own = engine.view();
-                    if (isNewCluster(own) || hasCaughtUp(own)) {
+                    if (eligibility.mayVote(engine.view())) {
                         startVoting();
                     }
                 }));
@@ -108,43 +96,7 @@ public final class VoteGate {
     private CompletableFuture<Void> poll(PeerId member) {
         return transport
                 .request(member, RequestType.STATUS, new byte[0], STATUS_TIMEOUT)
-                .thenAccept(response -> others.put(member, MemberStatus.decode(response)));
-    }
-
-    /** Enough members have responded, and none has an entry. Before the first term, an index stands for an imported pin set. */
-    private boolean isNewCluster(MemberStatus own) {
-        List<MemberStatus> responses = own.members().stream()
-                .map(member -> member.equals(self) ? own : others.get(member))
-                .filter(status -> status != null && status.members().contains(self))
-                .toList();
-        return responses.size() > own.members().size() / 2
-                && responses.stream().noneMatch(status -> status.term() > 0 && status.last() >= 0)
-                && (responses.size() == own.members().size() || mayFound());
-    }
-
-    private boolean mayFound() {
-        try {
-            return founder.allowsFounding();
-        } catch (IOException e) {
-            LOG.debug(
-                    "this peer waits for all members, because it cannot read whether it may found a cluster: {}",
-                    e.toString());
-            return false;
-        }
-    }
-
-    /** The leader's commit index would not do, because it may still count a lost acknowledgement of a later entry. */
-    private boolean hasCaughtUp(MemberStatus own) {
-        MemberStatus leader = own.leader().isEmpty() ? null : others.get(PeerId.parse(own.leader()));
-        if (leader == null || leader.term() != own.term() || !leader.leader().equals(own.leader())) {
-            return false;
-        }
-        if (target == null || target.term() != leader.term()) {
-            target = leader;
-        }
-        boolean deposed = others.values().stream()
-                .anyMatch(other -> other.members().contains(self) && other.term() > leader.term());
-        return !deposed && own.applied() >= target.last();
+                .thenAccept(response -> eligibility.received(member, MemberStatus.decode(response)));
     }
 
     private void startVoting() {

@@ -18,7 +18,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +49,7 @@ public final class ConditionalSender implements GroupCommit.Peer {
     private final PinStorage storage;
     private final Lane lane;
     private final AtomicLong attempts = new AtomicLong();
-    private volatile long pendingNumber;
-    private volatile @Nullable PendingGroup pending;
+    private volatile @Nullable PendingWrites pending;
 
     /**
      * Creates a sender.
@@ -78,17 +76,16 @@ public final class ConditionalSender implements GroupCommit.Peer {
 
     @Override
     public CompletionStage<Long> commit(
-            PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout) {
-        RequestId id = new RequestId(client, attempts.incrementAndGet());
-        PendingGroup earlier = pending;
+            PeerId leader, RequestId request, List<? extends LogCommand> changes, Duration timeout) {
+        RequestId id = new RequestId(request.client(), attempts.incrementAndGet());
+        PendingWrites earlier = pending;
         try {
-            if (earlier != null && pendingNumber == number) {
+            if (earlier != null && earlier.request().equals(request)) {
                 return retry(leader, id, earlier, timeout);
             }
-            PendingGroup group = new PendingGroup(
-                    changes.stream().map(ConditionalCommand.class::cast).toList(), id);
+            PendingWrites group = new PendingWrites(
+                    changes.stream().map(ConditionalCommand.class::cast).toList(), request, id);
             pending = group;
-            pendingNumber = number;
             return send(leader, id, group.commands(), timeout).thenApply(group::complete);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
@@ -97,7 +94,7 @@ public final class ConditionalSender implements GroupCommit.Peer {
 
     /** Reports an entry with pins, before the applied index advances. */
     public void entryApplied(RequestId id, long index, List<PinCommand> changes) {
-        PendingGroup group = pending;
+        PendingWrites group = pending;
         if (group != null) {
             group.entryApplied(id, index, changes);
         }
@@ -105,13 +102,13 @@ public final class ConditionalSender implements GroupCommit.Peer {
 
     /** Reports that a snapshot has replaced entries, before the applied index advances. */
     public void snapshotInstalled() {
-        PendingGroup group = pending;
+        PendingWrites group = pending;
         if (group != null) {
             group.snapshotInstalled();
         }
     }
 
-    private CompletionStage<Long> retry(PeerId leader, RequestId id, PendingGroup group, Duration timeout) {
+    private CompletionStage<Long> retry(PeerId leader, RequestId id, PendingWrites group, Duration timeout) {
         // An empty group adds no entry. Its response has the leader's last index.
         return send(leader, id, List.of(), timeout)
                 .thenCompose(barrier -> catchUp(barrier.index(), timeout))
@@ -165,7 +162,7 @@ public final class ConditionalSender implements GroupCommit.Peer {
             return CompletableFuture.completedFuture(new ConditionalResponse(-1, accepted));
         }
         return unconditional
-                .commit(leader, id.client(), id.number(), ConditionalCommand.changes(group, accepted), timeout)
+                .commit(leader, id, ConditionalCommand.changes(group, accepted), timeout)
                 // The next group has to be compared with a state that includes this one.
                 .thenCompose(index ->
                         catchUp(index, timeout).handle((done, late) -> new ConditionalResponse(index, accepted)));

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.raft.engine.RatisProperties;
 import org.pinion.consensus.raft.log.LogCommand;
+import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -80,8 +81,7 @@ public final class GroupCommit {
         PeerId leader();
 
         /** Has the leader commit the changes as one entry, and returns its index. */
-        CompletionStage<Long> commit(
-                PeerId leader, UUID client, long number, List<? extends LogCommand> changes, Duration timeout);
+        CompletionStage<Long> commit(PeerId leader, RequestId id, List<? extends LogCommand> changes, Duration timeout);
 
         /** Completes when the entry has been applied to this peer's pin set. */
         CompletableFuture<Void> applied(long index);
@@ -235,7 +235,7 @@ public final class GroupCommit {
             }
             return;
         }
-        peer.commit(leader, client, group.number, group.changes, settings.networkTimeout())
+        peer.commit(leader, new RequestId(client, group.number), group.changes, settings.networkTimeout())
                 .whenComplete((index, failure) -> {
                     if (failure == null) {
                         runInline(() -> committed(group, index));

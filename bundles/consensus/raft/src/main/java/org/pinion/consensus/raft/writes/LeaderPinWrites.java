@@ -59,9 +59,9 @@ public final class LeaderPinWrites {
     }
 
     /** Commits an unconditional entry, as {@link RatisEngine#commit} does. Throws if it is malformed. */
-    public synchronized CompletableFuture<Long> commit(UUID client, long number, byte[] entry) {
+    public synchronized CompletableFuture<Long> commit(RequestId id, byte[] entry) {
         List<PinCommand> changes = PinCommand.decode(ByteBuffer.wrap(entry));
-        CompletableFuture<Long> committed = engine.commit(client, number, entry);
+        CompletableFuture<Long> committed = engine.commit(id, entry);
         return track(changes, committed);
     }
 
@@ -89,7 +89,7 @@ public final class LeaderPinWrites {
         }
         List<PinCommand> changes = ConditionalCommand.changes(group, accepted);
         engine.requireLeader(term);
-        CompletableFuture<Long> committed = engine.commit(id.client(), id.number(), LogCommand.encode(changes));
+        CompletableFuture<Long> committed = engine.commit(id, LogCommand.encode(changes));
         return track(changes, committed).thenApply(index -> new ConditionalResponse(index, accepted));
     }
 

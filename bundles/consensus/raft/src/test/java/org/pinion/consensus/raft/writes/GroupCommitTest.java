@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -28,6 +27,7 @@ import org.pinion.config.TestSection;
 import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyType;
@@ -68,7 +68,7 @@ class GroupCommitTest {
 
         @Override
         public CompletionStage<Long> commit(
-                PeerId to, UUID client, long number, List<? extends LogCommand> changes, Duration atMost) {
+                PeerId to, RequestId id, List<? extends LogCommand> changes, Duration atMost) {
             assertThat(underWay.isDone() || groups.isEmpty())
                     .as("one group at a time")
                     .isTrue();

@@ -25,12 +25,13 @@ import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.ipld.multiformats.Cid;
 
-class PendingGroupTest {
+class PendingWritesTest {
     private static final UUID CLIENT = new UUID(1, 1);
 
     private final ConditionalCommand first = pin(1);
     private final ConditionalCommand second = pin(2);
-    private final PendingGroup group = new PendingGroup(List.of(first, second), new RequestId(CLIENT, 5));
+    private final PendingWrites group =
+            new PendingWrites(List.of(first, second), new RequestId(CLIENT, 3), new RequestId(CLIENT, 5));
 
     private static ConditionalCommand pin(int value) {
         return new ConditionalCommand(

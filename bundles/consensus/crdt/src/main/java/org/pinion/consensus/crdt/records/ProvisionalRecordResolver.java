@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Ends the provisional state of changes: reverts those of removed peers, and confirms the others. Confined to the lane of the {@link RecordLog}. */
-final class ProvisionalResolver {
+final class ProvisionalRecordResolver {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
 
     private final Datastore store;
@@ -44,7 +44,7 @@ final class ProvisionalResolver {
     private final ProvisionalRecords provisional;
     private int rewinds;
 
-    ProvisionalResolver(Datastore store, RecordLogRows rows, ProvisionalRecords provisional) {
+    ProvisionalRecordResolver(Datastore store, RecordLogRows rows, ProvisionalRecords provisional) {
         this.store = store;
         this.rows = rows;
         this.provisional = provisional;

@@ -23,16 +23,29 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
 /** A group of conditional writes in flight. If a response is lost, this peer's own log has the outcome. Thread-safe. */
-final class PendingGroup {
+final class PendingWrites {
     private final List<ConditionalCommand> commands;
+    private final RequestId request;
     private final RequestId firstAttempt;
-    private volatile @Nullable ConditionalResponse logged;
+    private volatile @Nullable Entry logged;
     private volatile boolean missedEntries;
 
-    /** The retries have the client of the first attempt, and higher numbers. */
-    PendingGroup(List<ConditionalCommand> commands, RequestId firstAttempt) {
+    private record Entry(long index, List<PinCommand> changes) {}
+
+    /**
+     * Creates a group.
+     *
+     * @param request its ID in {@link GroupCommit}, which all attempts share
+     * @param firstAttempt its ID in the log; the retries have the same client, and higher numbers
+     */
+    PendingWrites(List<ConditionalCommand> commands, RequestId request, RequestId firstAttempt) {
         this.commands = commands;
+        this.request = request;
         this.firstAttempt = firstAttempt;
+    }
+
+    RequestId request() {
+        return request;
     }
 
     List<ConditionalCommand> commands() {
@@ -41,7 +54,7 @@ final class PendingGroup {
 
     void entryApplied(RequestId id, long index, List<PinCommand> changes) {
         if (id.client().equals(firstAttempt.client()) && id.number() >= firstAttempt.number()) {
-            logged = new ConditionalResponse(index, ConditionalCommand.positions(commands, changes));
+            logged = new Entry(index, changes);
         }
     }
 
@@ -59,9 +72,10 @@ final class PendingGroup {
 
     /** As {@link #complete}, from the entries applied so far. Returns nothing if none of them can be an attempt of this group. */
     OptionalLong completeFromLog() {
-        ConditionalResponse response = logged;
-        if (response != null) {
-            return OptionalLong.of(complete(response));
+        Entry entry = logged;
+        if (entry != null) {
+            return OptionalLong.of(complete(
+                    new ConditionalResponse(entry.index(), ConditionalCommand.positions(commands, entry.changes()))));
         }
         if (!missedEntries) {
             return OptionalLong.empty();

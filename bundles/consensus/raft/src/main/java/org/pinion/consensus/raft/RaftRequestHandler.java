@@ -1,0 +1,111 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.pinion.consensus.raft.engine.RatisEngine;
+import org.pinion.consensus.raft.log.ConditionalCommand;
+import org.pinion.consensus.raft.log.RecordCommand;
+import org.pinion.consensus.raft.log.RequestId;
+import org.pinion.consensus.raft.membership.MemberManager;
+import org.pinion.consensus.raft.membership.RecordGate;
+import org.pinion.consensus.raft.membership.VoteGate;
+import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
+import org.pinion.consensus.raft.transport.RequestType;
+import org.pinion.consensus.raft.writes.ConditionalResponse;
+import org.pinion.consensus.raft.writes.LeaderPinWrites;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+
+/** Serves the requests of other peers to one {@link RaftNode}. Thread-safe; methods block on the disk. */
+final class RaftRequestHandler {
+    private final RatisEngine engine;
+    private final Libp2pRaftRpc rpc;
+    private final LeaderPinWrites leaderWrites;
+    private final MemberManager members;
+    private final RecordGate recordGate;
+    private final VoteGate votes;
+
+    RaftRequestHandler(
+            RatisEngine engine,
+            Libp2pRaftRpc rpc,
+            LeaderPinWrites leaderWrites,
+            MemberManager members,
+            RecordGate recordGate,
+            VoteGate votes) {
+        this.engine = engine;
+        this.rpc = rpc;
+        this.leaderWrites = leaderWrites;
+        this.members = members;
+        this.recordGate = recordGate;
+        this.votes = votes;
+    }
+
+    CompletionStage<byte[]> handle(PeerId sender, RequestType type, byte[] content) throws IOException {
+        return switch (type) {
+            case WRITE -> {
+                ByteBuffer request = ByteBuffer.wrap(content);
+                RequestId id = RequestId.read(request);
+                byte[] entry = new byte[request.remaining()];
+                request.get(entry);
+                // A malformed entry must never enter the log. LeaderPinWrites decodes those with pins.
+                if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
+                    RecordCommand.decode(ByteBuffer.wrap(entry));
+                }
+                yield commitAsLeader(id, entry).thenApply(index -> {
+                    rpc.notifyCommit(sender); // The sender is waiting to apply this entry.
+                    return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
+                });
+            }
+            case CONDITIONAL_WRITE ->
+                respond(sender, leaderWrites.commit(ConditionalCommand.decode(ByteBuffer.wrap(content))));
+            case IDENTIFIED_WRITE -> {
+                ByteBuffer request = ByteBuffer.wrap(content);
+                yield respond(sender, leaderWrites.commit(RequestId.read(request), ConditionalCommand.decode(request)));
+            }
+            case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
+            case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
+            case STATUS -> CompletableFuture.completedFuture(engine.view().encode());
+            case VOTE -> {
+                recordGate.checkCandidate(sender);
+                votes.requireVoter();
+                yield engine.handle(sender, type, content);
+            }
+            default -> engine.handle(sender, type, content);
+        };
+    }
+
+    private CompletionStage<byte[]> respond(PeerId sender, CompletionStage<ConditionalResponse> committed) {
+        return committed.thenApply(response -> {
+            rpc.notifyCommit(sender);
+            return response.encode();
+        });
+    }
+
+    /** Commits an unconditional entry of this peer or of a follower, and returns its index. */
+    CompletableFuture<Long> commitAsLeader(RequestId id, byte[] entry) {
+        if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
+            try {
+                recordGate.admitRecords(engine::members);
+            } catch (ClusterException refused) {
+                return CompletableFuture.failedFuture(refused);
+            }
+            return engine.commit(id, entry);
+        }
+        return leaderWrites.commit(id, entry);
+    }
+}
