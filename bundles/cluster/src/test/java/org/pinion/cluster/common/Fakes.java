@@ -13,6 +13,8 @@
  */
 package org.pinion.cluster.common;
 
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,12 +30,12 @@ import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.cluster.pinning.PinsetService;
 import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.ScannedPinIndexes;
 import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.itests.testkit.fakes.TestSettings;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Metric;
@@ -47,6 +49,7 @@ import org.pinion.spi.allocator.AllocationRequest;
 import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.flow.Cursor;
@@ -132,52 +135,31 @@ public final class Fakes {
         services.put(ClusterConfig.class, () -> settings);
     }
 
+    public void joining(JoinSettings joining) {
+        services.put(
+                ClusterConfig.class,
+                stub(
+                        ClusterConfig.class,
+                        Map.of("settings", none -> settings(false, true), "joining", none -> joining)));
+    }
+
     public static ClusterSettings settings(boolean follower, boolean disableRepinning) {
         return settings(follower, disableRepinning, ClusterSettings.PinOnly.ALL);
     }
 
     public static ClusterSettings settings(
             boolean follower, boolean disableRepinning, ClusterSettings.PinOnly pinOnly) {
-        return settings(follower, disableRepinning, pinOnly, ClusterSettings.Resources.DEFAULT, Duration.ZERO);
+        return TestSettings.cluster(
+                follower, disableRepinning, pinOnly, ClusterSettings.Resources.DEFAULT, Duration.ZERO);
     }
 
     public static ClusterSettings withMdns(Duration interval) {
-        return settings(false, true, ClusterSettings.PinOnly.ALL, ClusterSettings.Resources.DEFAULT, interval);
+        return TestSettings.cluster(
+                false, true, ClusterSettings.PinOnly.ALL, ClusterSettings.Resources.DEFAULT, interval);
     }
 
     public static ClusterSettings withResources(ClusterSettings.Resources resources) {
-        return settings(false, true, ClusterSettings.PinOnly.ALL, resources, Duration.ZERO);
-    }
-
-    private static ClusterSettings settings(
-            boolean follower,
-            boolean disableRepinning,
-            ClusterSettings.PinOnly pinOnly,
-            ClusterSettings.Resources resources,
-            Duration mdns) {
-        return new ClusterSettings(
-                "peer-one",
-                false,
-                List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0")),
-                List.of(),
-                List.of(),
-                new ClusterSettings.Connections(400, 100, Duration.ofMinutes(2)),
-                resources,
-                new ClusterSettings.Pubsub(Duration.ofMinutes(30), Duration.ofSeconds(10), 4, 2, 6, false),
-                Duration.ofSeconds(3),
-                Duration.ofMinutes(5),
-                Duration.ofMinutes(12),
-                -1,
-                -1,
-                Duration.ofSeconds(15),
-                Duration.ofSeconds(5),
-                mdns,
-                pinOnly,
-                disableRepinning,
-                follower,
-                List.of(),
-                "peerstore",
-                List.of());
+        return TestSettings.cluster(false, true, ClusterSettings.PinOnly.ALL, resources, Duration.ZERO);
     }
 
     public static PeerId peer(int number) {

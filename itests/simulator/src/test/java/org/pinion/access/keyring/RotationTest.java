@@ -15,6 +15,7 @@ package org.pinion.access.keyring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +48,7 @@ class RotationTest {
     private void install(SimulatedPeer peer) {
         stored.put(peer.id, OLD);
         TestServices services = peer.process().services;
-        ClusterSecretStore store = SimulatedCluster.stub(
+        ClusterSecretStore store = stub(
                 ClusterSecretStore.class,
                 Map.of(
                         "read",
@@ -56,8 +57,7 @@ class RotationTest {
                         none -> Optional.empty(),
                         "write",
                         secrets -> stored.put(peer.id, (ClusterSecrets) secrets[0])));
-        Host host = SimulatedCluster.stub(
-                Host.class, Map.of("useSecrets", secrets -> null, "connections", none -> List.of()));
+        Host host = stub(Host.class, Map.of("useSecrets", secrets -> null, "connections", none -> List.of()));
         services.remove(Host.class);
         services.add(Host.class, () -> host, Map.of("pinion.host", "cluster"));
         peer.process()

@@ -16,7 +16,7 @@ package org.pinion.cluster.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.simulator.SimulatedCluster.await;
-import static org.pinion.itests.simulator.SimulatedCluster.stub;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.time.Duration;
@@ -315,7 +315,7 @@ class SharedPinsTest extends OwnersFixture {
                 .services
                 .add(
                         OwnerSource.class,
-                        () -> SimulatedCluster.stub(
+                        () -> stub(
                                 OwnerSource.class,
                                 Map.of(
                                         "kind",

@@ -14,7 +14,7 @@
 package org.pinion.config.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.pinion.itests.simulator.SimulatedCluster.stub;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -15,7 +15,7 @@ package org.pinion.itests.simulator;
 
 import static org.pinion.itests.simulator.SimulatedCluster.await;
 import static org.pinion.itests.simulator.SimulatedCluster.drain;
-import static org.pinion.itests.simulator.SimulatedCluster.stub;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -18,7 +18,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,12 +29,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -268,17 +265,6 @@ public final class SimulatedCluster implements AutoCloseable {
             }
         }
         return all;
-    }
-
-    /** A service of which only some methods are called, by name. */
-    public static <T> T stub(Class<T> type, Map<String, Function<Object[], ?>> methods) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(),
-                new Class<?>[] {type},
-                (self, method, arguments) -> method.getName().equals("equals")
-                        ? (Object) (self == arguments[0])
-                        : Objects.requireNonNull(methods.get(method.getName()), method.getName())
-                                .apply(arguments)));
     }
 
     @Override

@@ -13,6 +13,8 @@
  */
 package org.pinion.itests.simulator;
 
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,13 +65,13 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
 
     /** A host without streams or events. It identifies every peer as Pinion, which decides how statuses are streamed from it. */
     Host host() {
-        Peerstore peerstore = SimulatedCluster.stub(
+        Peerstore peerstore = stub(
                 Peerstore.class,
                 Map.of(
                         "info",
                         id -> Optional.of(new PeerInfo((PeerId) id[0], Set.of(), List.of(), "pinion/simulated", ""))));
         Registration ignored = () -> {};
-        return SimulatedCluster.stub(
+        return stub(
                 Host.class,
                 Map.of(
                         "peerstore",
@@ -85,7 +87,7 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
     private List<Connection> connections() {
         return cluster.peers.stream()
                 .filter(other -> other != peer && cluster.connected(peer, other))
-                .map(other -> SimulatedCluster.stub(
+                .map(other -> stub(
                         Connection.class,
                         Map.of("remotePeer", none -> other.id, "isOpen", none -> true, "limited", none -> false)))
                 .toList();
@@ -178,7 +180,7 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
     @Override
     public Topic join(String name, MessageValidator validator) {
         Registration ignored = () -> {};
-        return SimulatedCluster.stub(
+        return stub(
                 Topic.class,
                 Map.of(
                         "subscribe",

@@ -13,6 +13,8 @@
  */
 package org.pinion.itests.simulator;
 
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
+
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -145,7 +147,7 @@ public final class SimulatedProcess {
         parts = new Parts(context);
         executors = new SimulatedExecutors(peer.cluster.loop, peer::now);
         clients = executors.workers("clients", Integer.MAX_VALUE, 0);
-        secrets = SimulatedCluster.stub(
+        secrets = stub(
                 Secrets.class,
                 Map.of(
                         "peerId",
@@ -154,8 +156,7 @@ public final class SimulatedProcess {
                         none -> Optional.of(new byte[32]),
                         "value",
                         key -> Optional.ofNullable(peer.secrets.get((String) key[1]))));
-        events = register(SimulatedCluster.stub(
-                EventLog.class, Map.of("publish", event -> peer.events.add((Event) event[0]))));
+        events = register(stub(EventLog.class, Map.of("publish", event -> peer.events.add((Event) event[0]))));
         services.put(Secrets.class, secrets);
         services.put(AuditLog.class, peer.audited::add);
         config = new SimulatedConfig(peer, this::reconfigure);
@@ -205,7 +206,7 @@ public final class SimulatedProcess {
         startCluster();
         var unusedKeyring = new SealingComponent(context, secrets, new TestFolder(peer.folder()), executors);
         peer.features.forEach(this::start);
-        Health ready = SimulatedCluster.stub(Health.class, Map.of());
+        Health ready = stub(Health.class, Map.of());
         schedule(SimulatedCluster.PING, () -> services.add(Health.class, () -> ready, Map.of("pinion.ready", true)));
     }
 

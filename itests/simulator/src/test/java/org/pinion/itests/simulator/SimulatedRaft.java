@@ -13,6 +13,8 @@
  */
 package org.pinion.itests.simulator;
 
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +56,8 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     SimulatedRaft(SimulatedProcess process, PinStateComponent state) {
         super(process, state);
         records = new RecordStorage(new PinStorage(store(), state, state, codec), recordFeed);
-        PinState committed = SimulatedCluster.stub(
-                PinState.class, Map.of("get", cid -> Optional.ofNullable(cluster.committed.get((Cid) cid[0]))));
+        PinState committed =
+                stub(PinState.class, Map.of("get", cid -> Optional.ofNullable(cluster.committed.get((Cid) cid[0]))));
         leaders = new PinStorage(store(), committed, state, codec);
     }
 

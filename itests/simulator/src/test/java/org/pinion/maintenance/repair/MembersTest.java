@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.simulator.SimulatedCluster.await;
 import static org.pinion.itests.simulator.SimulatedCluster.drain;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.simulator.SimulatedClient;
-import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.GlobalPinInfo;
@@ -69,9 +69,7 @@ class MembersTest extends RepairFixture {
         cluster.peer(0)
                 .process()
                 .services
-                .put(
-                        ClusterHealth.class,
-                        SimulatedCluster.stub(ClusterHealth.class, Map.of("problems", none -> List.of())));
+                .put(ClusterHealth.class, stub(ClusterHealth.class, Map.of("problems", none -> List.of())));
         return cluster.peer(0).operator().column("message", "Overview").get(0);
     }
 

@@ -14,6 +14,7 @@
 package org.pinion.maintenance.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -33,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.config.TestSection;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.Feature;
-import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.json.model.repair.RepairStatus;
 import org.pinion.spi.Pin;
@@ -70,8 +70,7 @@ class RepairTest extends RepairFixture {
     /** The writes that reach the first peer from now on. */
     private List<Pin> recordWrites() {
         List<Pin> writes = new ArrayList<>();
-        PinsetListener listener =
-                SimulatedCluster.stub(PinsetListener.class, Map.of("pinned", pin -> writes.add((Pin) pin[0])));
+        PinsetListener listener = stub(PinsetListener.class, Map.of("pinned", pin -> writes.add((Pin) pin[0])));
         cluster.peer(0).process().services.add(PinsetListener.class, () -> listener, Map.of());
         return writes;
     }

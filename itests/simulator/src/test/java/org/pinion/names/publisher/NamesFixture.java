@@ -16,7 +16,7 @@ package org.pinion.names.publisher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.itests.simulator.SimulatedCluster.await;
 import static org.pinion.itests.simulator.SimulatedCluster.drain;
-import static org.pinion.itests.simulator.SimulatedCluster.stub;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

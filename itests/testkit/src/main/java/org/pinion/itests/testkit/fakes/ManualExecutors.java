@@ -23,13 +23,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Call;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.exec.Workload;
 import org.pinion.spi.exec.Workloads;
@@ -212,6 +216,20 @@ public final class ManualExecutors implements Executors, Workloads {
             now = due.at;
             acceptAlways(due.owner, due.task);
         }
+    }
+
+    /** Until the result is closed, a blocking wait of the calling thread advances this clock by its limit instead. */
+    public ThreadClock.Binding skipWaits() {
+        return new ThreadClock.Binding(new ThreadClock() {
+            @Override
+            public <T> T get(CompletableFuture<T> future, Duration limit)
+                    throws InterruptedException, ExecutionException, TimeoutException {
+                if (!future.isDone()) {
+                    advance(limit);
+                }
+                return ThreadClock.super.get(future, Duration.ZERO);
+            }
+        });
     }
 
     /** Sets the wall clock forward, or back; no time passes. */

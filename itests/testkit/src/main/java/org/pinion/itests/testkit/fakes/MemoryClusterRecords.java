@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
@@ -52,6 +53,14 @@ public final class MemoryClusterRecords implements ClusterRecords, RecordChanges
     /** Notifies a listener of all later changes. */
     public void listen(RecordListener listener) {
         listeners.add(listener);
+    }
+
+    /** Provides these records to a peer, and notifies its listeners. Returns this. */
+    public MemoryClusterRecords registerIn(TestServices services) {
+        List<RecordListener> registered = new Parts(services.context()).all(RecordListener.class, () -> {});
+        listen((table, key) -> registered.forEach(listener -> listener.changed(table, key)));
+        services.put(ClusterRecords.class, this);
+        return this;
     }
 
     /** Refuses writes with a reason, or accepts them again if it is null. */
