@@ -37,5 +37,10 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.toolkit</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.itests.testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
