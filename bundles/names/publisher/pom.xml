@@ -41,5 +41,10 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.api.common</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.itests.testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

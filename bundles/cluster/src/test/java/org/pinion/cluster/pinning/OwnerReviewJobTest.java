@@ -19,14 +19,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pinion.cluster.common.FakeOwners;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.owner.OwnerId;
-import org.pinion.spi.owner.OwnerSource;
-import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.toolkit.internal.JobAssignment;
 import org.pinion.toolkit.internal.ManagedJob;
@@ -39,28 +37,8 @@ class OwnerReviewJobTest {
 
     @BeforeEach
     void anOwnerLacksItsPin() {
-        OwnerSource source = new OwnerSource() {
-            @Override
-            public String kind() {
-                return "test";
-            }
-
-            @Override
-            public List<PinOwner> owners(Cid cid) {
-                return List.of(new PinOwner(
-                        new OwnerId("test", "1"), "one", Fakes.pin(1, -1, -1).options(), ""));
-            }
-
-            @Override
-            public boolean hasEnded(Cid cid, String id) {
-                return false;
-            }
-
-            @Override
-            public void end(Cid cid, List<String> ids) {
-                throw new AssertionError("nobody has unpinned " + cid);
-            }
-        };
+        FakeOwners source = new FakeOwners();
+        source.live.put("1", Fakes.pin(1, -1, -1).options());
         PinningModule pinning = new PinningModule(fakes.peer, fakes.writer, fakes.placement(), () -> List.of(source));
         pinning.register(new Registrations(fakes.services.context()));
         pinning.peerReady();

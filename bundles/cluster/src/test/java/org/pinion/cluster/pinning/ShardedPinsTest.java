@@ -29,6 +29,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagCbor;
@@ -37,11 +39,14 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.AuditEntry;
+import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.toolkit.job.Job;
 
 /** Sharded content is unpinned as a whole, except for shards that other content uses. */
 class ShardedPinsTest {
@@ -257,5 +262,41 @@ class ShardedPinsTest {
                                 .toList());
             }
         }
+    }
+
+    @Test
+    void thePartsOfAnAddThatNeverGotItsRootGoOnceItCannotBeRunningAnyMore() {
+        List<AuditEntry> audited = new ArrayList<>();
+        fakes.services.put(AuditLog.class, audited::add);
+        Cid rootless = content(1, fakes.executors.clock().instant(), 11);
+        Cid complete = content(2, null, 12);
+        fakes.state.pins.remove(cid(1));
+        pinset.shards().retain(List.of(rootless, complete, cid(11), cid(12)));
+        fakes.executors.advance(Duration.ofMinutes(6));
+        assertThat(fakes.consensus.unpinned).isEmpty();
+
+        fakes.executors.advance(Duration.ofDays(2));
+
+        assertThat(fakes.consensus.unpinned).containsExactly(rootless, cid(11));
+        assertThat(audited).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void retainedPartsAreReleasedAfterARestartAlsoIfTheDatastoreOpensLate(boolean late) {
+        fakes.state.pins.remove(content(1, null, 11));
+        pinset.shards().retain(List.of(cid(11)));
+        ((Job) fakes.job("shards.cleanup")).close();
+        if (late) {
+            fakes.services.remove(Datastore.class);
+        }
+        fakes.pinset().shards().peerReady();
+        fakes.executors.advance(Duration.ofMinutes(6));
+        if (late) {
+            fakes.services.put(Datastore.class, store);
+        }
+        fakes.executors.advance(Duration.ofMinutes(6));
+
+        assertThat(fakes.consensus.unpinned).containsExactly(cid(11));
     }
 }

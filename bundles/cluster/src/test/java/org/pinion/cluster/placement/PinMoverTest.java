@@ -191,4 +191,34 @@ class PinMoverTest {
                 .isEmpty();
         assertThat(fakes.state.pins).isEmpty();
     }
+
+    @Test
+    void aMoveBelowTheMaximumDropsItsSourceAndIsThenForgotten() {
+        beginMoveFromAToC();
+        stored(1, 2, C, A);
+        reports(C, TrackerStatus.PINNED);
+        fakes.executors.advance(PendingMoveJob.BACKOFF.first());
+        assertThat(allocations()).containsExactly(C);
+
+        stored(1, 2, C, A);
+        fakes.executors.advance(PendingMoveJob.BACKOFF.max());
+        assertThat(allocations()).containsExactly(C, A);
+    }
+
+    @Test
+    void aReductionFromEverywhereToAnIncompletePeerKeepsTheCompleteOneAsItsSource() {
+        Pin everywhere = stored(-1, -1);
+        reports(A, TrackerStatus.PINNED);
+
+        Fakes.now(placement
+                .mover()
+                .write(
+                        new PinWrite(
+                                PinVersions.of(cid(1), everywhere),
+                                pin(1, 1, 1).withAllocations(List.of(C)),
+                                PinWrite.Intent.OPERATOR),
+                        peer -> false));
+
+        assertThat(allocations()).containsExactly(C, A);
+    }
 }

@@ -477,4 +477,13 @@ class AccessControlTest {
             throw new AssertionError("no audit entry", e);
         }
     }
+
+    @Test
+    void anAuthenticatorCannotLetACallerInAsNobody() throws IOException {
+        open();
+        String header = api.bearer(Role.READ);
+        api.tokens.replaceAll((token, caller) -> Caller.ANONYMOUS);
+
+        assertThat(send("GET /mine", header)).contains("401: ");
+    }
 }

@@ -1,0 +1,82 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.publisher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.pinion.names.publisher.store.NameStoreFixture;
+import org.pinion.names.publisher.store.PublishAttempt;
+import org.pinion.names.publisher.store.VersionHistory;
+
+class HistoryPruningTest extends NameStoreFixture {
+    private VersionHistory prune(String name, int days) {
+        HistoryPruning.writes(store, store.get(name), START.plus(Duration.ofDays(days)))
+                .forEach(Runnable::run);
+        return store.get(name);
+    }
+
+    @Test
+    void theKeptVersionsAndAHundredOthersStayWithTheirNumbers() {
+        publish(SITE, 1);
+        IntStream.range(0, 103).forEach(again -> publish(SITE, 2));
+
+        VersionHistory pruned = prune(SITE, 8);
+
+        assertThat(pruned.allVersions()).hasSize(102);
+        assertThat(pruned.kept()).containsExactly(cid(2), cid(1));
+        assertThat(pruned.nextNumber()).isEqualTo(105);
+    }
+
+    @Test
+    void aRemovedNameIsForgottenAfterAWeekItsHeadLast() {
+        publish(SITE, 1);
+        putHead(SITE, false);
+        assertThat(prune(SITE, 7).allVersions()).hasSize(1);
+
+        assertThat(prune(SITE, 8))
+                .matches(history ->
+                        history.allVersions().isEmpty() && history.head().isPresent());
+        assertThat(prune(SITE, 8).isEmpty()).isTrue();
+    }
+
+    @Test
+    void aHundredFailedAttemptsStayForAWeekAndARunningOneUntilItEnds() {
+        PublishAttempt running = attempt(1);
+        store.put(SITE, running);
+        store.put(SITE, publish(SITE, 2));
+        IntStream.range(0, 101).forEach(again -> store.put(SITE, attempt(3).failed("no peers", START)));
+
+        assertThat(prune(SITE, 7).attempts()).hasSize(101);
+        assertThat(prune(SITE, 8).attempts()).containsExactly(running);
+    }
+
+    @Test
+    void anUnfollowEndsTheAttemptAndTheFailure() {
+        putHead(FOLLOW, false);
+        store.put(FOLLOW, attempt(1));
+        store.putFailure(FOLLOW, "no record");
+        assertThat(prune(FOLLOW, 0).failure()).isEqualTo("no record");
+
+        putHead(FOLLOW, true);
+
+        assertThat(prune(FOLLOW, 0).failure()).isEmpty();
+        assertThat(store.get(FOLLOW).attempts())
+                .extracting(PublishAttempt::failure)
+                .containsExactly("the follow was stopped");
+    }
+}
