@@ -37,6 +37,9 @@ public final class FaultyStore extends ForwardingDatastore {
     /** Sees every batch first, and may refuse it. */
     public volatile Consumer<WriteBatch> beforeWrite = batch -> {};
 
+    /** Sees every compaction, and may refuse it. */
+    public volatile Consumer<Space> beforeCompaction = space -> {};
+
     private final Set<List<Object>> corrupt = ConcurrentHashMap.newKeySet();
 
     /** What happens to a block. */
@@ -116,5 +119,11 @@ public final class FaultyStore extends ForwardingDatastore {
     @Override
     public void sync(Duration patience) {
         sync();
+    }
+
+    @Override
+    public void compact(Space space) {
+        beforeCompaction.accept(space);
+        super.compact(space);
     }
 }

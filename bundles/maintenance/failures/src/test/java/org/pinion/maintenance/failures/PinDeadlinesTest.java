@@ -14,8 +14,12 @@
 package org.pinion.maintenance.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pinion.config.TestSection;
@@ -26,6 +30,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.PinFailurePolicy;
@@ -122,5 +128,42 @@ class PinDeadlinesTest {
         assertThat(review(withDeadline("0s"), ERROR, 3)).isEqualTo(ERROR);
         assertThat(review(withDeadline("soon"), ERROR, 4)).startsWith(ERROR).contains("is not a duration");
         assertThat(review(pin, "pin too large: 2 MB", 5)).isEqualTo("pin too large: 2 MB");
+    }
+
+    @Test
+    void aPassedDeadlineIsAnnouncedOnceAndTheProblemDatesFromTheFirst() {
+        List<Event> events = new ArrayList<>();
+        services.put(EventLog.class, stub(EventLog.class, Map.of("publish", event -> events.add((Event) event[0]))));
+        FailuresComponent failures = start(Map.of("deadline", "2h"));
+        Pin other = TrackerFakes.everywhere(2);
+        review(pin, ERROR, 1);
+        review(other, ERROR, 1);
+        pass(3);
+        Instant first = executors.clock().instant();
+        review(pin, ERROR, 2);
+        pass(1);
+        review(pin, ERROR, 3);
+        review(other, ERROR, 2);
+
+        assertThat(events).hasSize(2);
+        assertThat(failures.problems()).extracting(Problem::since).containsExactly(first);
+        assertThat(review(pin, ERROR, 1)).as("an operator's retry").isEqualTo(ERROR);
+    }
+
+    @Test
+    void aRestartCountsTheFailuresThatHaveNotEnded() {
+        FailuresComponent failures = start(Map.of("deadline", "2h"));
+        List<Pin> failing = List.of(pin, TrackerFakes.everywhere(2), TrackerFakes.everywhere(3));
+        failing.forEach(one -> review(one, ERROR, 1));
+        pass(3);
+        failing.forEach(one -> review(one, ERROR, 2));
+        services.part(StatusListener.class).get().statusChanged(pin.cid(), TrackerStatus.PINNED, "", 0);
+        failures.close();
+
+        FailuresComponent restarted = start(Map.of());
+        executors.advance(Duration.ofMinutes(2));
+
+        assertThat(restarted.problems()).singleElement().asString().contains("2 pins failed");
+        assertThat(services.part(StatusListener.class).now()).isNotNull();
     }
 }

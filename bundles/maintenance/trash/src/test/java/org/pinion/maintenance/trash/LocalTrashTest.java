@@ -15,6 +15,7 @@ package org.pinion.maintenance.trash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.OTHER;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.SELF;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
@@ -24,7 +25,9 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.on;
 import static org.pinion.maintenance.trash.TrashPeer.RETENTION;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,12 +37,16 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.config.PolicySettings;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.events.Event;
+import org.pinion.spi.events.EventLog;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.pintracker.UnpinRetention;
+import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.UnpinHolds;
 import org.pinion.state.JsonOfflineState;
 
@@ -314,5 +321,53 @@ class LocalTrashTest {
         peer.service(ReclaimableContent.class).releaseAll();
         assertThat(peer.held()).isEmpty();
         assertThat(peer.figure("pinion_trash_released")).isEqualTo(3 * LocalTrash.BATCH);
+    }
+
+    @Test
+    void aReleaseForSpaceTakesNoMoreThanItNeedsAndIsAnnouncedUnlikeAnExpiry() {
+        List<Event> events = new ArrayList<>();
+        peer.world.services.put(
+                EventLog.class, stub(EventLog.class, Map.of("publish", event -> events.add((Event) event[0]))));
+        trash(1, 2, 3);
+        peer.write(batch -> peer.state.put(batch, everywhere(1)));
+
+        peer.service(ReclaimableContent.class).release(TrashPeer.COPY_BYTES);
+
+        assertThat(peer.held()).containsExactly(1, 3);
+        time.advance(RETENTION.plus(MINUTE));
+        assertThat(events).singleElement().asString().contains("removed 2 pins", "because space is needed");
+    }
+
+    @Test
+    void onAFullDiskTheUnrecordedRemovalsGiveWayLast() {
+        trash(1);
+        peer.pin(everywhere(2));
+        peer.diskFull = true;
+        peer.unpin(everywhere(2));
+        ReclaimableContent content = peer.service(ReclaimableContent.class);
+
+        content.release(TrashPeer.COPY_BYTES);
+        assertThat(peer.held()).containsExactly(2);
+        content.release(1);
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void contentIsKeptWhileThePinSetCannotBeRead() {
+        peer.world.services.remove(PinState.class);
+        assertThat(peer.service(UnpinRetention.class).retains(cid(1))).isTrue();
+    }
+
+    @Test
+    void nothingIsReleasedBeforeThePolicyThatMaySetTheRetentionIsInForce() {
+        trash(1);
+        peer.trash.close();
+        peer.world.services.put(PolicySettings.class, stub(PolicySettings.class, Map.of()));
+
+        peer.startTrash(Duration.ZERO);
+        trash(2);
+        time.advance(MINUTE);
+
+        assertThat(peer.held()).containsExactly(1, 2);
     }
 }

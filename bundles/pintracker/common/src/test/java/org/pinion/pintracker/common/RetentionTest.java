@@ -34,8 +34,12 @@ import org.pinion.pintracker.common.intake.PinsetChangeQueue;
 import org.pinion.pintracker.common.retention.Retention;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.pintracker.ReplicaCheck;
+import org.pinion.spi.pintracker.UnpinRetention;
+import org.pinion.spi.state.UnpinHolds;
 
 /** A peer that loses an allocation keeps its copy until the new holders have theirs. */
 class RetentionTest {
@@ -165,5 +169,111 @@ class RetentionTest {
         replicated.add(cid(200));
         world.executors.advance(Retention.BACKOFF.max());
         assertThat(world.ipfs.held).hasSize(199).doesNotContainKey(cid(200));
+    }
+
+    private List<TrackerStatus> statuses() {
+        List<TrackerStatus> reported = new ArrayList<>();
+        tracker.addListener((cid, status, error, attempts) -> reported.add(status));
+        return reported;
+    }
+
+    private void remove(int number) {
+        tracker.untrack(world.state.pins.remove(cid(number)));
+    }
+
+    @Test
+    void aCopyIsReportedAsRemoteWhenItIsRetainedAndWhenItIsReleased() {
+        List<TrackerStatus> reported = statuses();
+        add(on(1, OTHER));
+        replicated.add(cid(1));
+        world.executors.advance(Retention.BACKOFF.max());
+
+        assertThat(reported).containsExactly(TrackerStatus.REMOTE, TrackerStatus.REMOTE);
+    }
+
+    @Test
+    void aCopyWhoseUnpinAMoveInterruptedIsNotConfirmedWhenThePinReturns() {
+        world.ipfs.holds = true;
+        remove(1);
+        add(on(1, OTHER));
+        add(on(1, SELF));
+
+        assertThat(verified()).isNotEqualTo(TrackerStatus.PINNED);
+    }
+
+    @Test
+    void theTrashKeepsACompleteCopyButNotAnUnfinishedOne() {
+        world.services.put(UnpinRetention.class, cid -> true);
+        world.ipfs.holds = true;
+        add(on(2, SELF));
+        List<TrackerStatus> reported = statuses();
+
+        remove(1);
+        assertThat(reported).containsExactly(TrackerStatus.UNPINNED);
+        remove(2);
+
+        assertThat(world.ipfs.unpinning).containsOnlyKeys(cid(2));
+        assertThat(tracker.release(List.of(cid(1)))).isCompletedWithValue(0);
+    }
+
+    @Test
+    void aReplacedPinSetLeavesTheCopyAndEndsItsTracking() {
+        WriteBatch hold = new WriteBatch();
+        UnpinHolds.keep(hold, cid(1));
+        world.store.write(hold, Datastore.Durability.SYNC);
+        List<TrackerStatus> reported = statuses();
+
+        remove(1);
+
+        assertThat(reported).containsExactly(TrackerStatus.UNPINNED);
+        assertThat(world.ipfs.held).containsKey(cid(1));
+    }
+
+    @Test
+    void fourUnpinsRunAtOnce() {
+        IntStream.rangeClosed(2, 6).forEach(number -> add(on(number, SELF)));
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
+        world.ipfs.holds = true;
+
+        IntStream.rangeClosed(1, 6).forEach(this::remove);
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
+
+        assertThat(world.ipfs.unpinning).hasSize(4);
+    }
+
+    @Test
+    void theChecksBackOffUntilAnotherCopyIsRetained() {
+        List<Cid> checked = new ArrayList<>();
+        world.replicas = pin -> {
+            checked.add(pin.cid());
+            return CompletableFuture.completedFuture(false);
+        };
+        add(on(2, SELF));
+        add(on(1, OTHER));
+        world.executors.advance(Duration.ofSeconds(8));
+        assertThat(checked).as("at once, and after 1, 3 and 7 seconds").hasSize(4);
+        checked.clear();
+
+        add(on(2, OTHER));
+        world.executors.advance(Duration.ofSeconds(8));
+
+        assertThat(checked).filteredOn(cid(1)::equals).hasSize(3);
+    }
+
+    @Test
+    void anUnpinThatFindsTheQueueFullIsRetried() {
+        IntStream.rangeClosed(2, 7).forEach(number -> add(on(number, SELF)));
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
+        tracker.reconfigure(new TrackerSettings(1, 1, Duration.ofHours(1), 1));
+        world.ipfs.holds = true;
+        List<TrackerStatus> reported = statuses();
+        IntStream.rangeClosed(1, 7).forEach(this::remove);
+        world.executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
+        assertThat(reported).contains(TrackerStatus.UNPIN_ERROR);
+
+        world.ipfs.holds = false;
+        List.copyOf(world.ipfs.unpinning.values()).forEach(unpin -> unpin.complete(null));
+        world.executors.advance(Duration.ofMinutes(30));
+        assertThat(world.ipfs.held).isEmpty();
     }
 }

@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.TestReplica;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.Delta;
@@ -308,5 +309,32 @@ class ConcurrentUnpinsTest {
                 assertThat(peer.pinList()).as("seed %d", seed).isEmpty();
             }
         }
+    }
+
+    @Test
+    void aRetractionIsReportedAndIsNotPendingAfterARestart() {
+        foreignUnpin(go);
+        mover.write(MOVE, "moved");
+        mover.hear(go);
+        assertThat(mover.replica.remoteRemovals().isPending()).isTrue();
+
+        assertThat(mover.replica.remoteRemovals().retract(true))
+                .extracting(PinChange::pinned)
+                .containsExactly(false);
+
+        mover.reopen();
+        assertThat(mover.replica.remoteRemovals().isPending()).isFalse();
+    }
+
+    @Test
+    void theCompactionOfAMovedPinNeedsNoSearchOfTheHistory() {
+        mover.write(MOVE, "moved");
+        sync(other, mover);
+        DagCompactionTest.compact(mover, 100);
+
+        other.hear(mover);
+
+        assertThat(other.replica.set().elements(KEY)).hasSize(1);
+        assertThat(other.replica.remoteRemovals().isPending()).isFalse();
     }
 }

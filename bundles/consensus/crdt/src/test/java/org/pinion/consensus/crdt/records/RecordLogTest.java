@@ -15,16 +15,20 @@ package org.pinion.consensus.crdt.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordJournal;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.MemoryStore;
 import org.pinion.consensus.crdt.TestPeer;
@@ -36,6 +40,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.toolkit.internal.MemberAgreement;
 
 class RecordLogTest {
     private static final PeerId A = TestPeer.newId();
@@ -60,10 +65,14 @@ class RecordLogTest {
 
     /** A log on a peer that trusts {@link #A} and {@link #B}, and has not heard the other members. */
     private static RecordLog openUncertain(Datastore disk) {
+        return openAmong(disk, null);
+    }
+
+    private static RecordLog openAmong(Datastore disk, @Nullable MemberAgreement members) {
         PeerId self = TestPeer.newId();
         TrustedPeers trust = new TrustedPeers(self, TestPeer.settings(Map.of("trusted.peers", self.toString())));
         List.of(A, B).forEach(trust::trust);
-        return new RecordLog(disk, new RecordTrust(self, trust, () -> null, () -> true));
+        return new RecordLog(disk, new RecordTrust(self, trust, () -> members, () -> true));
     }
 
     private static RecordChange change(String key, @Nullable String value) {
@@ -293,5 +302,103 @@ class RecordLogTest {
                 assertThatThrownBy(() -> RecordProtocol.Page.decode(cut)).isInstanceOf(IllegalArgumentException.class);
             }
         }
+    }
+
+    @Test
+    void provisionalChangesBecomeFinalOnceAllMembersAgree() {
+        AtomicBoolean agreed = new AtomicBoolean();
+        RecordLog member =
+                openAmong(new MemoryStore(), stub(MemberAgreement.class, Map.of("isComplete", none -> agreed.get())));
+        a.write(List.of(change("x", "1")), 1);
+        copy(a, A, member);
+        member.settle(reverted -> {});
+        assertThat(member.hasProvisional()).isTrue();
+
+        agreed.set(true);
+        member.settle(reverted -> {});
+        assertThat(member.hasProvisional()).isFalse();
+        assertThat(member.pageAfter(LogPosition.START).entries())
+                .singleElement()
+                .matches(entry -> entry.origin() == null);
+    }
+
+    @Test
+    void aChangeStandsIfAnotherOriginHasItTooButNotIfThatHasAnOlderOne() {
+        MemoryStore disk = new MemoryStore();
+        RecordLog member = openUncertain(disk);
+        a.write(List.of(change("shared", "stands")), 2);
+        copy(a, A, b);
+        b.write(List.of(change("contested", "older")), 1);
+        a.write(List.of(change("contested", "void"), change("overwritten", "void")), 2);
+        copy(a, A, member);
+        member.write(List.of(change("overwritten", "own")), 3);
+        b.write(List.of(removalOf(A)), 3);
+
+        copy(b, B, member);
+        copy(b, B, member);
+
+        assertThat(Stream.of("shared", "contested", "overwritten").map(key -> value(disk, key)))
+                .containsExactly("stands", "older", "own");
+        assertThat(member.pageAfter(LogPosition.START).entries())
+                .filteredOn(entry -> entry.origin() == null)
+                .extracting(entry -> entry.change().key())
+                .containsOnly("shared", "overwritten");
+    }
+
+    @Test
+    void anOriginThatTheSamePageAdmitsIsAccepted() {
+        PeerId newcomer = TestPeer.newId();
+        RecordLog relay = openUncertain(new MemoryStore());
+        relay.write(
+                List.of(new RecordChange(
+                        TrustRecord.TABLE, newcomer.toString(), "trusted".getBytes(StandardCharsets.UTF_8), 0)),
+                1);
+        a.write(List.of(change("x", "1")), 2);
+        copy(a, newcomer, relay);
+        MemoryStore disk = new MemoryStore();
+        RecordLog reader = openUncertain(disk);
+        reader.write(List.of(removalOf(A)), 1);
+
+        copy(relay, B, reader);
+
+        assertThat(value(disk, "x")).isEqualTo("1");
+    }
+
+    @Test
+    void theWithdrawalsOfAPageCanBeMergedAheadOfTheRest() {
+        a.write(List.of(change("x", "1"), new RecordChange(Users.REVOCATIONS_TABLE, "token/1", new byte[0], 0)), 1);
+
+        assertThat(b.mergeUrgent(A, a.pageAfter(LogPosition.START)))
+                .extracting(RecordChange::key)
+                .containsExactly("token/1");
+        assertThat(copy(a, A, b)).contains("x");
+    }
+
+    @Test
+    void aRevertCoversThePeersThatTheRemovedOneHasAdmittedAndNoOthers() {
+        PeerId admitted = TestPeer.newId();
+        MemoryStore disk = new MemoryStore();
+        RecordLog member = openUncertain(disk);
+        RecordLog third = open(new MemoryStore());
+        a.write(
+                List.of(new RecordChange(
+                        TrustRecord.TABLE, admitted.toString(), "trusted".getBytes(StandardCharsets.UTF_8), 0)),
+                1);
+        third.write(List.of(change("x", "void")), 1);
+        copy(a, A, member);
+        copy(third, admitted, member);
+        b.write(List.of(change("y", "stands"), removalOf(A)), 2);
+        long journaled = new RecordJournal(disk).nextChange();
+
+        List<RecordChange> reported = member.merge(B, b.pageAfter(LogPosition.START));
+
+        assertThat(reported)
+                .filteredOn(change -> change.value() == null)
+                .extracting(RecordChange::key)
+                .containsOnly("x", admitted.toString());
+        assertThat(new RecordJournal(disk).nextChange()).isEqualTo(journaled + 4);
+        assertThat(member.pageAfter(LogPosition.START).changes())
+                .extracting(RecordChange::key)
+                .containsExactly("y", A + " 1");
     }
 }

@@ -23,6 +23,8 @@ import static org.pinion.spi.consensus.PinWrite.Intent.REMOVE;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.TestReplica;
 import org.pinion.consensus.crdt.dag.Delta;
@@ -30,7 +32,9 @@ import org.pinion.consensus.crdt.dag.Lineage;
 import org.pinion.consensus.crdt.dag.SetKey;
 import org.pinion.consensus.crdt.offline.DagCheck;
 import org.pinion.consensus.crdt.store.CrdtRows;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
@@ -202,5 +206,27 @@ class ConditionalWritesTest {
         a.store.write(new WriteBatch().put(Space.ELEMENTS, row, Varint.encode(1)), Durability.SYNC);
         assertThat(new DagCheck().check(a.store, false)).isEmpty();
         assertThat(a.names()).containsExactly("user");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPERATOR, MOVE, OPERATOR", "MOVE, OPERATOR, OPERATOR", "OWNER, MOVE, OWNER", "MOVE, MOVE, AMENDMENT"})
+    void twoWritesInOneBatchReplaceWhatTheFirstReadAndRankAsTheStrongerOne(
+            PinWrite.Intent first, PinWrite.Intent second, Lineage.Kind kind) {
+        Cid read = a.write(OPERATOR, "read").get(0);
+
+        a.replica.append(List.of(a.operation(first, "first")));
+        a.replica.append(List.of(a.operation(second, "second")));
+
+        Lineage lineage = a.replica.operations().get(KEY).lineage();
+        assertThat(lineage.kind()).isEqualTo(kind);
+        assertThat(lineage.seen()).containsOnly(Lineage.fingerprint(read.multihash()));
+    }
+
+    @Test
+    void anOperatorsWriteReplacesTheVersionOfAnOwnerThatItHasRead() {
+        a.write(OWNER, "user");
+        a.write(OPERATOR, "operator");
+
+        assertThat(a.names()).containsExactly("operator");
     }
 }

@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordRows;
@@ -37,6 +39,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
@@ -63,12 +66,13 @@ class RemoteChangesTest {
     private static final class Members implements MemberAgreement {
         boolean complete;
         boolean heard;
+        boolean expectsRecords;
         String offered = "";
         int announcements;
 
         @Override
         public boolean expectsRecordsFrom(PeerId peer) {
-            return false;
+            return expectsRecords;
         }
 
         @Override
@@ -350,5 +354,197 @@ class RemoteChangesTest {
             members.offered = digest;
             assertThat(remote.admits(REMOVER)).as(digest).isEqualTo(digest.isEmpty() || digest.equals(remote.digest()));
         }
+    }
+
+    @Test
+    void afterAStartTheRecordsOfAPeerComeBeforeItsHeads() {
+        members.expectsRecords = true;
+        assertThat(remote.admits(REMOVER)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anUnpinOfAMemberIsExecutedAtOnceIfAllWereHeardAndIsFinalIfAllAreOnline(boolean online) {
+        members.heard = true;
+        members.complete = online;
+        unpin(remover, 0);
+
+        receive(REMOVER, remover);
+
+        assertThat(executedUnpins()).containsOnly("shared");
+        assertThat(returned.replica.provisional().sources().isEmpty()).isEqualTo(online);
+        members.complete = true;
+        executors.advance(A_WHILE);
+        assertThat(returned.replica.provisional().sources()).isEmpty();
+    }
+
+    @Test
+    void whereEverybodyIsTrustedNoUnpinWaitsForTheMembers() {
+        trust.configure(TestPeer.settings(Map.of()));
+        unpin(removed, 0);
+        receive(REMOVED, removed);
+
+        assertThat(executedUnpins()).containsOnly("shared");
+    }
+
+    @Test
+    void anUnpinWaitsHalfAnHourForAMissingNodeAlsoAfterARestart() {
+        members.heard = true;
+        members.complete = true;
+        pin(remover, 1, "missing");
+        unpin(remover, 0);
+        receiveHeads(REMOVER, remover);
+        restart();
+        executors.advance(Duration.ofMinutes(29));
+        assertThat(executedUnpins()).isEmpty();
+        assertThat(returned.replica.unpins().isDeferring()).isTrue();
+
+        executors.advance(Duration.ofMinutes(1));
+        assertThat(executedUnpins()).containsOnly("shared");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theUnpinOfAnotherSourceIsUndoneOnlyIfItsTrustEndsWithTheRemoval(boolean together) {
+        PeerId admitted = TestPeer.newId();
+        trust.trust(admitted);
+        unpin(removed, 0);
+        receive(admitted, removed);
+        hearOfTheRemoval();
+        if (!together) {
+            executors.advance(A_WHILE);
+        }
+
+        trust.distrust(admitted);
+        executors.advance(A_WHILE);
+
+        assertThat(names()).hasSize(together ? 1 : 0);
+    }
+
+    @Test
+    void aRestorationThatTheDiskRefusedIsRepeated() {
+        unpin(removed, 0);
+        receive(REMOVED, removed);
+        hearOfTheRemoval();
+        members.heard = true;
+        returned.store.refused = batch -> true;
+        executors.advance(A_WHILE);
+
+        returned.store.refused = batch -> false;
+        executors.advance(A_WHILE);
+
+        assertThat(names()).containsOnly("shared");
+        assertThat(executedUnpins()).isEmpty();
+    }
+
+    @Test
+    void aRemovalThatNamesAllHeadsIsAcknowledgedAtOnce() {
+        pin(removed, 1, "accepted");
+        receive(REMOVED, removed);
+        hearOfTheRemoval(returned.replica.heads().lastWritten());
+        executors.advance(Duration.ZERO);
+
+        assertThat(remote.digest()).isNotEqualTo(RemovalState.PENDING);
+    }
+
+    @Test
+    void aMoveFromBeforeTheRemovalIsRestoredAndALaterCopyOfAVoidPinIsNot() {
+        remover.write(PinWrite.Intent.OPERATOR, "pinned");
+        remover.write(PinWrite.Intent.MOVE, "moved");
+        removed.hear(remover);
+        removed.write(PinWrite.Intent.OPERATOR, "weak");
+        receive(REMOVED, removed);
+        returned.write(PinWrite.Intent.MOVE, "weak and moved");
+
+        meetTheRemover();
+
+        assertThat(returned.names()).startsWith("moved");
+        assertThat(changes)
+                .last()
+                .matches(change -> change.pin().options().name().equals("moved"));
+    }
+
+    @Test
+    void itsMoveOfAPinThatTheRemoverHadUnpinnedDoesNotBringThatBack() {
+        remover.write(PinWrite.Intent.OPERATOR, "pinned");
+        removed.hear(remover);
+        remover.write(PinWrite.Intent.REMOVE, "pinned");
+        pin(removed, 1, "new");
+        removed.write(PinWrite.Intent.MOVE, "moved");
+        removed.write(PinWrite.Intent.REMOVE, "moved");
+        receive(REMOVED, removed);
+
+        meetTheRemover();
+
+        assertThat(returned.names()).isEmpty();
+    }
+
+    @Test
+    void moreWithheldUnpinsThanAPageAreExecutedOnceTheDiskTakesWrites() {
+        List<Pin> pins = IntStream.rangeClosed(1, 1_001)
+                .mapToObj(number -> ReplicaTest.pin(number, "many"))
+                .toList();
+        remover.replica.commit(pins.stream().map(TestReplica::put).toList());
+        receive(REMOVER, remover);
+        remover.replica.commit(pins.stream().map(TestReplica::remove).toList());
+        receive(REMOVER, remover);
+        members.heard = true;
+        returned.store.refused = batch -> true;
+        executors.advance(Duration.ofMillis(100));
+
+        returned.store.refused = batch -> false;
+        executors.advance(A_WHILE);
+
+        assertThat(executedUnpins()).hasSameSizeAs(pins);
+    }
+
+    @Test
+    void anUnpinThatWasUndoneIsNotReportedAsWithheld() {
+        unpin(remover, 0);
+        receive(REMOVER, remover);
+        pin(remover, 0, "pinned again");
+        receive(REMOVER, remover);
+        executors.advance(A_WHILE);
+
+        assertThat(returned.replica.unpins().isWithholding()).isFalse();
+    }
+
+    @Test
+    void aLocalPinThatWaitsForItsBatchIsNotReplacedByTheRestoredOne() {
+        unpin(removed, 0);
+        receive(REMOVED, removed);
+        returned.replica.append(List.of(TestReplica.put(ReplicaTest.pin(0, "local"))));
+
+        meetTheRemover();
+
+        remover.hear(returned);
+        assertThat(remover.pinList()).isEqualTo(returned.pinList());
+        assertThat(names()).containsOnly("local");
+    }
+
+    @Test
+    void aReplacementThatCameInASnapshotIsUndone() {
+        DagCompactionTest.compact(returned, 0);
+        pin(removed, 0, "weak");
+        IntStream.rangeClosed(1, 5).forEach(number -> pin(removed, number, "new"));
+        DagCompactionTest.compact(removed, 0);
+        receiveHeads(REMOVED, removed);
+        changes.addAll(remote.mergeSnapshot(REMOVED).merge(DagCompactionTest.rows(removed)));
+        assertThat(names()).containsOnly("weak", "new");
+
+        meetTheRemover();
+
+        assertThat(names()).containsOnly("shared", "new");
+    }
+
+    @Test
+    void aCompactionThatDroppedTheReplacedVersionIsNotTakenForAnUnpin() {
+        pin(removed, 0, "weak");
+        receive(REMOVED, removed);
+        DagCompactionTest.compact(returned, 100);
+
+        meetTheRemover();
+
+        assertThat(names()).containsOnly("shared");
     }
 }

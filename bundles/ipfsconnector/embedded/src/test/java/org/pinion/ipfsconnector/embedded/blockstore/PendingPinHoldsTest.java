@@ -18,11 +18,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.ipfsconnector.embedded.FaultyStore;
 import org.pinion.ipfsconnector.embedded.MemoryStore;
 import org.pinion.ipfsconnector.embedded.TestNode;
 import org.pinion.ipfsconnector.embedded.TestStores;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 
 /** What was added waits for its pin, however long the upload takes. */
@@ -87,5 +93,50 @@ class PendingPinHoldsTest {
                 blocks,
                 () -> false);
         assertThat(collect()).isEqualTo(old.size());
+    }
+
+    private Cid add(Blockstore into, int seed) throws Exception {
+        List<Block> file = TestNode.deepFile(seed, 500);
+        BlockWriter.write(Cursor.of(file), into, () -> false);
+        return file.get(file.size() - 1).cid();
+    }
+
+    @Test
+    void anExpiredHoldMakesGarbageAlthoughAnUnrelatedStreamRuns() throws Exception {
+        add(blocks, 1);
+        assertThat(blocks.pendingPins().expire()).isTrue();
+        long version = blocks.garbage().version();
+        executors.advance(AN_HOUR);
+        blocks.pendingPins().streamStarted();
+
+        assertThat(blocks.pendingPins().expire()).isFalse();
+        assertThat(blocks.garbage().version()).isGreaterThan(version);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "360, true", "361, false"})
+    void aStreamThatBeginsSoonAfterAnAddMayBeItsContinuation(int seconds, boolean held) throws Exception {
+        add(blocks, 1);
+        executors.advance(Duration.ofSeconds(seconds));
+        blocks.pendingPins().streamStarted();
+        executors.advance(AN_HOUR);
+
+        assertThat(blocks.pendingPins().expire()).isEqualTo(held);
+    }
+
+    @Test
+    void theHoldsOfAnEarlierRunExpireAlthoughTheirBoundIsDamaged() throws Exception {
+        FaultyStore faulty = new FaultyStore();
+        Cid root = add(TestStores.blocks(faulty, executors::nanoTime), 1);
+        assertThat(faulty.contains(Space.NODE, NodeRows.ADD_BOUND)).isTrue();
+        faulty.corrupt(Space.NODE, NodeRows.ADD_BOUND);
+        PendingPinHolds restarted =
+                TestStores.blocks(faulty, executors::nanoTime).pendingPins();
+        executors.advance(Duration.ofHours(1));
+        restarted.expire();
+        assertThat(restarted.isPending(root)).isTrue();
+
+        executors.advance(Duration.ofSeconds(1));
+        assertThat(restarted.expire()).isFalse();
     }
 }

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +42,10 @@ import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoGc.Removed;
+import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
@@ -213,5 +218,33 @@ class GarbageCollectorTest {
         assertThat(MarkFilter.passes(blocks, MarkFilter.maxBits(defaultHeap))).isEqualTo(24);
         assertThat(MarkFilter.passes(blocks, MarkFilter.maxBits(defaultHeap + 4 * blocks)))
                 .isOne();
+    }
+
+    @Test
+    void aDiskThatIsTooFullForTheRemovalsIsCompactedFirst() throws Exception {
+        List<Block> garbage = garbage();
+        Set<Space> compacted = ConcurrentHashMap.newKeySet();
+        store.beforeCompaction = compacted::add;
+        store.beforeWrite = batch -> {
+            if (!compacted.containsAll(Set.of(Space.NODE, Space.BLOCKS))) {
+                throw new ClusterException(ErrorCode.STORAGE, "disk full");
+            }
+        };
+
+        assertThat(node.collect()).hasSameSizeAs(garbage);
+    }
+
+    @Test
+    void aFailedCompactionIsReportedAfterTheRemovedBlocks() throws Exception {
+        int removed = garbage().size();
+        store.beforeCompaction = space -> {
+            throw new ClusterException(ErrorCode.STORAGE, "disk full");
+        };
+
+        assertThat(node.ipfs.collectGarbage().take(removed + 2))
+                .hasSize(removed + 1)
+                .last()
+                .asString()
+                .contains("was not freed: disk full");
     }
 }
