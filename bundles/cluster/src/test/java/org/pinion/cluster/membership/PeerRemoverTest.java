@@ -411,4 +411,24 @@ class PeerRemoverTest {
         assertThat(members.removed()).containsExactly(B);
         assertThat(queries).containsExactly("members.removed");
     }
+
+    @Test
+    void aPeerThatIsRemovedDuringADrainDoesNotRemoveTheOtherOne() {
+        underCrdt(Pings.WRITER);
+        fakes.consensus.distrust(B);
+        drainPins = 3;
+        Cursor<PeerRemoval.Progress> removal = remover.start(B, false);
+        removal.next();
+
+        members.remove(SELF, true, true);
+
+        assertThatThrownBy(() -> removal.take(10)).hasMessageContaining("no member any more");
+        assertThat(members.removed()).containsExactly(SELF);
+    }
+
+    @Test
+    void aPeerThatCannotEndItsOwnMembershipStaysAllocatedUntilOthersHaveItsPins() {
+        assertThatThrownBy(() -> remover.remove(SELF)).hasMessage("refused");
+        assertThat(steps).containsExactly("drain", "replace");
+    }
 }

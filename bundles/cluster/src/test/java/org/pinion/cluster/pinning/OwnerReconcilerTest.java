@@ -37,8 +37,10 @@ import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.OwnerSource;
+import org.pinion.toolkit.guard.Guard;
 
 /** One peer that adjusts, expires and unpins a pin with owners. */
 class OwnerReconcilerTest {
@@ -166,5 +168,15 @@ class OwnerReconcilerTest {
 
         assertThat(fakes.state.pins).isEmpty();
         assertThat(source.ended).containsOnlyKeys("ada", "bob");
+    }
+
+    @Test
+    void blockedContentIsNotPinnedAgainForItsOwner() {
+        Denylist rules = stub(Denylist.class, Map.of("blocks", cid -> true));
+        fakes.services.put(Guard.class, stub(Guard.class, Map.of("denylist", none -> rules)));
+        source.live.put("ada", EVERYWHERE);
+
+        assertThatThrownBy(() -> Fakes.now(reconciler.recreate(CID, List.of()))).hasMessageContaining(Denylist.REFUSAL);
+        assertThat(fakes.state.pins).isEmpty();
     }
 }

@@ -21,6 +21,8 @@ import static org.pinion.cluster.common.Fakes.pin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
@@ -207,18 +209,31 @@ class PinMoverTest {
 
     @Test
     void aReductionFromEverywhereToAnIncompletePeerKeepsTheCompleteOneAsItsSource() {
-        Pin everywhere = stored(-1, -1);
         reports(A, TrackerStatus.PINNED);
 
+        reduceFromEverywhereToC(peer -> false);
+
+        assertThat(allocations()).containsExactly(C, A);
+    }
+
+    @Test
+    void aReductionInALargeClusterAsksTheEligiblePeersFirst() {
+        IntStream.range(10, 50).forEach(number -> fakes.consensus.peers.add(0, peer(number)));
+        reports(A, TrackerStatus.PINNED);
+
+        reduceFromEverywhereToC(A::equals);
+
+        assertThat(allocations()).containsExactly(A);
+    }
+
+    private void reduceFromEverywhereToC(Predicate<PeerId> substitutes) {
         Fakes.now(placement
                 .mover()
                 .write(
                         new PinWrite(
-                                PinVersions.of(cid(1), everywhere),
+                                PinVersions.of(cid(1), stored(-1, -1)),
                                 pin(1, 1, 1).withAllocations(List.of(C)),
                                 PinWrite.Intent.OPERATOR),
-                        peer -> false));
-
-        assertThat(allocations()).containsExactly(C, A);
+                        substitutes));
     }
 }

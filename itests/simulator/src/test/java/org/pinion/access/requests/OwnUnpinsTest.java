@@ -87,4 +87,13 @@ class OwnUnpinsTest extends RequestRecordsFixture {
 
         assertThatThrownBy(() -> unpins.restore("alice", HELD, List.of())).hasMessageContaining("left the trash");
     }
+
+    @Test
+    void anotherRequestOfTheUserDoesNotStandInForTheEndedOne() {
+        put("alice", 1);
+        unpin();
+        put(new Request("alice", 1, 1, Request.Kind.SERVICE, HELD, 0, ""));
+
+        assertThat(unpins.get("alice", cid(1))).isPresent();
+    }
 }

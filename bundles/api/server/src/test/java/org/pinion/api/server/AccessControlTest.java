@@ -38,7 +38,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.api.server.auth.AccessControl;
+import org.pinion.api.server.auth.ApiGuard;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.ApiAuthentication;
@@ -485,5 +488,28 @@ class AccessControlTest {
         api.tokens.replaceAll((token, caller) -> Caller.ANONYMOUS);
 
         assertThat(send("GET /mine", header)).contains("401: ");
+    }
+
+    @Test
+    void theFirstUseOfAnAuthenticatorOutlastsARestartWithoutIt(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve(ApiAuthentication.FILE);
+        control = control(file);
+        api.inUse = false;
+        open();
+        api.inUse = true;
+        assertThat(send("GET /mine")).contains("401: ");
+
+        assertThat(control(file).isInUse()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Bearer token, false, true", ", true, true", ", false, false"})
+    void aDecisionMayBlockIfABlockingAuthenticatorWillSeeTheRequest(
+            String authorization, boolean needsCaller, boolean blocks) {
+        api.blocks = true;
+        control.authenticators(List.of(api));
+
+        assertThat(new ApiGuard(control, AccessSettings.DEFAULT, Map.of()).mayBlock(authorization, needsCaller))
+                .isEqualTo(blocks);
     }
 }

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.config.JoinSettings;
 
@@ -182,5 +183,13 @@ class EmptyMemberTest {
 
     private void lose(String name) throws IOException {
         Files.move(folder.resolve(name), folder.resolve(name + ".lost"));
+    }
+
+    @Test
+    void aFounderThatHasBegunToVoteDoesNotAbstainAtItsNextStart() {
+        cluster.setFounders("a", "b");
+
+        assertThat(start("a", "b"))
+                .noneMatch(peer -> new PinStorage(peer.store(), peer.pins(), null, null).isAbstaining());
     }
 }

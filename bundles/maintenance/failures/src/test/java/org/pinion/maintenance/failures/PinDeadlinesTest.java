@@ -26,6 +26,8 @@ import org.pinion.config.TestSection;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.TrackerStatus;
@@ -165,5 +167,15 @@ class PinDeadlinesTest {
 
         assertThat(restarted.problems()).singleElement().asString().contains("2 pins failed");
         assertThat(services.part(StatusListener.class).now()).isNotNull();
+    }
+
+    @Test
+    void aFailureThatCannotBeRecordedKeepsItsError() {
+        start(Map.of("deadline", "2h"));
+        services.put(Datastore.class, stub(Datastore.class, Map.of("get", key -> {
+            throw new ClusterException(ErrorCode.STORAGE, "input/output error");
+        })));
+
+        assertThat(review(pin, ERROR, 2)).isEqualTo(ERROR);
     }
 }

@@ -36,6 +36,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.UnpinRetention;
@@ -275,5 +276,40 @@ class RetentionTest {
         List.copyOf(world.ipfs.unpinning.values()).forEach(unpin -> unpin.complete(null));
         world.executors.advance(Duration.ofMinutes(30));
         assertThat(world.ipfs.held).isEmpty();
+    }
+
+    @Test
+    void aPinThatMovesAwayDuringItsFetchIsUnpinnedOnceItIsReplicatedAlsoAfterARestart() {
+        world.ipfs.holds = true;
+        add(on(2, SELF));
+        add(on(2, OTHER));
+        world.ipfs.held.put(cid(2), IpfsPinStatus.RECURSIVE);
+        tracker.stop();
+        world.ipfs.holds = false;
+        replicated.add(cid(2));
+
+        tracker = new TestTracker(world);
+        world.executors.advance(Retention.BACKOFF.max());
+
+        assertThat(world.ipfs.held).containsOnlyKeys(cid(1));
+    }
+
+    @Test
+    void theAttemptsOfAFailingUnpinAreCounted() {
+        List<Integer> failures = new ArrayList<>();
+        tracker.addListener((cid, status, error, attempts) -> {
+            if (status == TrackerStatus.UNPIN_ERROR) {
+                failures.add(attempts);
+            }
+        });
+        world.ipfs.holds = true;
+        remove(1);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            world.ipfs.unpinning.get(cid(1)).completeExceptionally(new IllegalStateException("input/output error"));
+            tracker.recover(cid(1));
+        }
+
+        assertThat(failures).containsExactly(1, 2);
     }
 }

@@ -34,6 +34,7 @@ import org.pinion.consensus.crdt.MemoryStore;
 import org.pinion.consensus.crdt.TestPeer;
 import org.pinion.consensus.crdt.support.TrustedPeers;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.access.Users;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
@@ -164,6 +165,10 @@ class RecordLogTest {
         assertThat(copy(a, A, b)).containsExactly("x");
     }
 
+    private static RecordChange admissionOf(PeerId peer) {
+        return new RecordChange(TrustRecord.TABLE, peer.toString(), "trusted".getBytes(StandardCharsets.UTF_8), 0);
+    }
+
     private static RecordChange removalOf(PeerId peer) {
         return new RecordChange(TrustRecord.REMOVALS_TABLE, peer + " 1", new byte[0], 0);
     }
@@ -191,10 +196,7 @@ class RecordLogTest {
     @ValueSource(booleans = {false, true})
     void neitherAnEarlierAdmissionNorAJoinLetsTheChangesOfARemovedPeerIn(boolean joined) {
         RecordLog unaware = openUncertain(new MemoryStore());
-        unaware.write(
-                List.of(new RecordChange(
-                        TrustRecord.TABLE, A.toString(), "trusted".getBytes(StandardCharsets.UTF_8), 0)),
-                1);
+        unaware.write(List.of(admissionOf(A)), 1);
         a.write(List.of(change("x", "void")), 2);
         copy(a, A, unaware);
         MemoryStore disk = new MemoryStore();
@@ -307,8 +309,8 @@ class RecordLogTest {
     @Test
     void provisionalChangesBecomeFinalOnceAllMembersAgree() {
         AtomicBoolean agreed = new AtomicBoolean();
-        RecordLog member =
-                openAmong(new MemoryStore(), stub(MemberAgreement.class, Map.of("isComplete", none -> agreed.get())));
+        MemoryStore disk = new MemoryStore();
+        RecordLog member = openAmong(disk, stub(MemberAgreement.class, Map.of("isComplete", none -> agreed.get())));
         a.write(List.of(change("x", "1")), 1);
         copy(a, A, member);
         member.settle(reverted -> {});
@@ -316,7 +318,7 @@ class RecordLogTest {
 
         agreed.set(true);
         member.settle(reverted -> {});
-        assertThat(member.hasProvisional()).isFalse();
+        assertThat(List.of(member, openUncertain(disk))).noneMatch(RecordLog::hasProvisional);
         assertThat(member.pageAfter(LogPosition.START).entries())
                 .singleElement()
                 .matches(entry -> entry.origin() == null);
@@ -349,10 +351,7 @@ class RecordLogTest {
     void anOriginThatTheSamePageAdmitsIsAccepted() {
         PeerId newcomer = TestPeer.newId();
         RecordLog relay = openUncertain(new MemoryStore());
-        relay.write(
-                List.of(new RecordChange(
-                        TrustRecord.TABLE, newcomer.toString(), "trusted".getBytes(StandardCharsets.UTF_8), 0)),
-                1);
+        relay.write(List.of(admissionOf(newcomer)), 1);
         a.write(List.of(change("x", "1")), 2);
         copy(a, newcomer, relay);
         MemoryStore disk = new MemoryStore();
@@ -380,10 +379,7 @@ class RecordLogTest {
         MemoryStore disk = new MemoryStore();
         RecordLog member = openUncertain(disk);
         RecordLog third = open(new MemoryStore());
-        a.write(
-                List.of(new RecordChange(
-                        TrustRecord.TABLE, admitted.toString(), "trusted".getBytes(StandardCharsets.UTF_8), 0)),
-                1);
+        a.write(List.of(admissionOf(admitted)), 1);
         third.write(List.of(change("x", "void")), 1);
         copy(a, A, member);
         copy(third, admitted, member);
@@ -400,5 +396,23 @@ class RecordLogTest {
         assertThat(member.pageAfter(LogPosition.START).changes())
                 .extracting(RecordChange::key)
                 .containsExactly("y", A + " 1");
+    }
+
+    @Test
+    void aRevertFollowsAChainOfAdmissions() {
+        List<PeerId> chain = List.of(A, TrackerFakes.peer(3), TrackerFakes.peer(2), TrackerFakes.peer(1));
+        RecordLog member = openUncertain(new MemoryStore());
+        for (int link = 1; link < chain.size(); link++) {
+            RecordLog author = open(new MemoryStore());
+            author.write(List.of(admissionOf(chain.get(link))), 1);
+            copy(author, chain.get(link - 1), member);
+        }
+        b.write(List.of(removalOf(A)), 2);
+
+        copy(b, B, member);
+
+        assertThat(member.pageAfter(LogPosition.START).changes())
+                .extracting(RecordChange::table)
+                .containsExactly(TrustRecord.REMOVALS_TABLE);
     }
 }

@@ -17,15 +17,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipfsconnector.embedded.MemoryStore;
 import org.pinion.ipfsconnector.embedded.TestStores;
 import org.pinion.ipfsconnector.embedded.blockstore.BlockWriter;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
@@ -39,6 +44,8 @@ class LiveBlockMarkerTest {
     private final Blockstore blocks = TestStores.blocks(new MemoryStore(), time::nanoTime);
     private final Block block = new Block(Cid.v1(Cid.RAW, Multihash.sha256(new byte[1])), new byte[1]);
 
+    private final Map<Cid, byte[]> network = new HashMap<>();
+
     @BeforeEach
     void addABlockWhosePinNeverArrives() {
         BlockWriter.write(Cursor.of(List.of(block)), blocks, () -> false);
@@ -49,9 +56,7 @@ class LiveBlockMarkerTest {
         return new LiveBlockMarker(
                 blocks,
                 TestStores.health(blocks, new PinStore(blocks.datastore())),
-                cid -> {
-                    throw new AssertionError("nothing is damaged");
-                },
+                network::get,
                 new LiveBlockMarker.Limits(time::nanoTime, TIMEOUT, 4096));
     }
 
@@ -88,5 +93,23 @@ class LiveBlockMarkerTest {
 
         blocks.garbage().mayHaveGrown();
         assertThat(removal.remove(blocks, marker(), block.cid())).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64, true", "65, false"})
+    void theLinksOfUpToSixtyFourMissingBlocksAreFetched(int missing, boolean complete) {
+        Cid root = block.cid();
+        for (int level = 0; level < missing; level++) {
+            byte[] parent = DagCbor.encode(List.of(root));
+            root = Cid.v1(Cid.DAG_CBOR, Multihash.sha256(parent));
+            network.put(root, parent);
+        }
+        new PinStore(blocks.datastore()).put(root, PinStore.ALL, () -> false);
+        LiveBlockMarker marker = marker();
+
+        collect(marker);
+
+        assertThat(marker.obstacle() == null).isEqualTo(complete);
+        assertThat(blocks.contains(block.cid())).isTrue();
     }
 }
