@@ -96,9 +96,14 @@ final class RandomMembership {
                 return;
             }
         }
-        if (leaving != null && !removed.containsKey(leaving)) {
+        if (leaving != null && !removed.containsKey(leaving) && !hasTheOnlyState(leaving)) {
             remove(at, leaving);
         }
+    }
+
+    /** Under CRDT a removal gives up what only the removed peer has, as the loss of its disk does. */
+    private boolean hasTheOnlyState(SimulatedPeer peer) {
+        return cluster.mode == SimulatedCluster.Mode.CRDT && !hasOtherSources(peer);
     }
 
     private void lose(SimulatedPeer peer) {
@@ -255,11 +260,13 @@ final class RandomMembership {
                     .isBefore(end);
         }
         wait.run();
+        // A peer that has just been readmitted may not know the later removals, and so cannot lift them.
+        List<SimulatedPeer> informed = cluster.open();
         for (SimulatedPeer peer : List.copyOf(removed.keySet())) {
             if (cluster.lost.contains(peer) || unheard.contains(peer) || cluster.loop.random.nextBoolean()) {
                 peer.kill();
             } else {
-                readmit(peer);
+                readmit(peer, informed.get(0));
             }
         }
     }
@@ -276,9 +283,8 @@ final class RandomMembership {
                         !removal.getKey().isDone() && removal.getValue().isAlive());
     }
 
-    private void readmit(SimulatedPeer peer) {
+    private void readmit(SimulatedPeer peer, SimulatedPeer member) {
         log.accept(peer + " is readmitted");
-        SimulatedPeer member = cluster.open().get(0);
         removed.remove(peer);
         cluster.former.remove(peer);
         model.diskReplaced(peer);
