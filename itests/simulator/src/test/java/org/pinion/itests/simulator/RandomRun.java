@@ -446,11 +446,18 @@ final class RandomRun {
         }
         if (random.nextInt(3) == 0) {
             Cid gone = cid;
+            // The unpin ends the requests that the pin lists, and one that a Go peer has just replaced lists none.
+            boolean listsRequests = peer.pin(cid)
+                    .filter(pin -> pin.options().metadata().containsKey("pinion.requests"))
+                    .isPresent();
             // The other peers end the requests, or give a version its pin back, within this time.
             start(
                     peer,
                     "operator unpins at a Go peer " + number(cid),
-                    model.end(List.of(cid), any -> true, owner -> !owner.equals(NAME)),
+                    model.end(
+                            List.of(cid),
+                            any -> true,
+                            owner -> listsRequests ? !owner.equals(NAME) : owner.equals(OPERATOR)),
                     () -> {
                         ((SimulatedCrdt) peer.process().consensus).unpinAtGoPeer(gone);
                         cluster.run(Duration.ofSeconds(20));
