@@ -292,6 +292,10 @@ final class PeerRemover implements PeerRemoval {
 
         /** The last pass follows the removal, to catch pins allocated until then; a peer that removes itself cannot wait. */
         private void remove(PeerEvacuation mover) {
+            if (!force) {
+                // The peer may have sealed a key during the probe or the drain.
+                checkSecrets();
+            }
             if (!peer.equals(self)) {
                 endMembership();
             }

@@ -431,4 +431,17 @@ class PeerRemoverTest {
         assertThatThrownBy(() -> remover.remove(SELF)).hasMessage("refused");
         assertThat(steps).containsExactly("drain", "replace");
     }
+
+    @Test
+    void aKeyThatThePeerCreatesDuringItsDrainStopsTheRemoval() {
+        underRaft();
+        drainPins = 3;
+        Cursor<PeerRemoval.Progress> removal = remover.start(B, false);
+        removal.next();
+
+        holdsTheOnlyKeys();
+
+        assertThatThrownBy(() -> removal.take(10)).hasMessageContaining("a key would be lost");
+        assertThat(steps).containsExactly("drain");
+    }
 }
