@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,6 @@ class PeerRemoverTest {
 
     private final Fakes fakes = new Fakes();
 
-    @AutoClose
     private final ThreadClock.Binding waits = fakes.executors.skipWaits();
 
     private final MemoryClusterRecords records = new MemoryClusterRecords().registerIn(fakes.services);
@@ -137,6 +136,11 @@ class PeerRemoverTest {
             }
         });
         refuseRemovals();
+    }
+
+    @AfterEach
+    void useTheSystemClock() {
+        waits.close();
     }
 
     private void refuseRemovals() {
