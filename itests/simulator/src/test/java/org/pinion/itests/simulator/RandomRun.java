@@ -46,6 +46,7 @@ import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.placement.ReplicaController;
 
 /** One seed: commands of all actors through every write path, mixed with faults, and checked against the {@link OwnerModel}. */
@@ -446,9 +447,9 @@ final class RandomRun {
         }
         if (random.nextInt(3) == 0) {
             Cid gone = cid;
-            // The unpin ends the requests that the pin lists, and one that a Go peer has just replaced lists none.
-            boolean listsRequests = peer.pin(cid)
-                    .filter(pin -> pin.options().metadata().containsKey("pinion.requests"))
+            // The removal of an expiring pin that a Go peer has written may be its expiry, which ends no request.
+            boolean endsRequests = peer.pin(cid)
+                    .filter(pin -> pin.options().expireAt() == null || OwnerMarks.isMarked(pin))
                     .isPresent();
             // The other peers end the requests, or give a version its pin back, within this time.
             start(
@@ -457,7 +458,7 @@ final class RandomRun {
                     model.end(
                             List.of(cid),
                             any -> true,
-                            owner -> listsRequests ? !owner.equals(NAME) : owner.equals(OPERATOR)),
+                            owner -> endsRequests ? !owner.equals(NAME) : owner.equals(OPERATOR)),
                     () -> {
                         ((SimulatedCrdt) peer.process().consensus).unpinAtGoPeer(gone);
                         cluster.run(Duration.ofSeconds(20));

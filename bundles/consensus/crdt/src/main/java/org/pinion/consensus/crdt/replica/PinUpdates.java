@@ -43,6 +43,7 @@ final class PinUpdates {
     private final PinCodec codec;
     private final StoredSet set;
     private final OperationLog operations;
+    private final VersionedPins versions;
     private Mode mode = Mode.ALL;
 
     /** How a merge updates the pins. */
@@ -57,7 +58,8 @@ final class PinUpdates {
         NONE
     }
 
-    PinUpdates(ReplicaStorage storage, StoredSet set, OperationLog operations) {
+    PinUpdates(ReplicaStorage storage, StoredSet set, OperationLog operations, VersionedPins versions) {
+        this.versions = versions;
         pins = storage.pins();
         writer = storage.writer();
         codec = storage.codec();
@@ -155,7 +157,7 @@ final class PinUpdates {
         if (cid == null) {
             return;
         }
-        Optional<Pin> old = pins.get(cid);
+        Optional<Pin> old = pins.get(cid).map(pin -> versions.withHiddenOwners(key, pin));
         writer.remove(batch, cid);
         if (mode == Mode.CATCHING_UP) {
             old.ifPresent(pin -> UnpinHolds.defer(batch, pin, codec));

@@ -134,9 +134,9 @@ public final class Replica {
         provisional = new ProvisionalNodes(store, set);
         heads = DagHeads.load(store);
         operations = OperationLog.load(store);
-        updates = new PinUpdates(storage, set, operations);
-        unpins = new CatchUpUnpins(storage);
         versions = new VersionedPins(storage, set, operations);
+        updates = new PinUpdates(storage, set, operations, versions);
+        unpins = new CatchUpUnpins(storage);
         removals = new LocalRemovals(store, set, operations, updates);
         remoteRemovals = new RemoteRemovals(this, updates);
     }

@@ -29,6 +29,9 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinWrite.Intent;
+import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.slf4j.Logger;
@@ -76,6 +79,24 @@ final class VersionedPins {
             all.add(stored); // An imported pin has no element until it is adopted.
         }
         return new PinVersions(cid, stored, all);
+    }
+
+    /**
+     * Returns a pin that is being removed, marked with the owners of its other versions. A peer of IPFS Cluster writes pins without marks,
+     * and its unpin has to end those owners nevertheless. Its expiry must not, so a pin with one is returned as it is.
+     */
+    Pin withHiddenOwners(SetKey key, Pin stored) {
+        PinTerms terms = PinTerms.of(stored.options());
+        if (OwnerMarks.isMarked(stored) || terms.end() != null) {
+            return stored;
+        }
+
+        List<OwnerId> owners = versions(stored, frontier(key)).all().stream()
+                .flatMap(version -> OwnerMarks.of(version).listed().stream())
+                .toList();
+        return owners.isEmpty()
+                ? stored
+                : new OwnerMarks(owners, stored, false).applyTo(stored, any -> terms, owner -> "");
     }
 
     /** Adds a change for each of the keys that has concurrent versions. Call it after their batch is written. */

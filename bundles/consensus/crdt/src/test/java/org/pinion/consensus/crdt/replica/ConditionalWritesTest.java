@@ -20,6 +20,7 @@ import static org.pinion.spi.consensus.PinWrite.Intent.OPERATOR;
 import static org.pinion.spi.consensus.PinWrite.Intent.OWNER;
 import static org.pinion.spi.consensus.PinWrite.Intent.REMOVE;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,11 +35,14 @@ import org.pinion.consensus.crdt.offline.DagCheck;
 import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.owner.OwnerMarks;
 
 class ConditionalWritesTest {
     private static final SetKey KEY = SetKey.of(TestReplica.SHARED);
@@ -228,5 +232,31 @@ class ConditionalWritesTest {
         a.write(OPERATOR, "operator");
 
         assertThat(a.names()).containsExactly("operator");
+    }
+
+    @ParameterizedTest
+    @CsvSource({", 1", "2030-01-01T00:00:00Z, 0"})
+    void aRemovedPlainPinListsTheOwnersOfTheVersionsUnderItUnlessItMayHaveExpired(Instant expiry, int owners) {
+        TestReplica peer = new TestReplica();
+        Pin requested = Pin.of(
+                TestReplica.SHARED,
+                PinOptions.builder()
+                        .metadata(Map.of("pinion.requests", "00000000000000a1"))
+                        .build());
+        Pin plain = Pin.of(
+                TestReplica.SHARED,
+                PinOptions.builder().name("plain").expireAt(expiry).build());
+        peer.replica.commit(
+                List.of(PinOperation.of(new PinWrite(peer.versions(), requested, PinWrite.Intent.OWNER), peer.codec)));
+        peer.replica.commit(List.of(TestReplica.put(plain)));
+
+        Pin removed = peer.replica
+                .commit(List.of(TestReplica.remove(plain)))
+                .changes()
+                .get(0)
+                .pin();
+
+        assertThat(OwnerMarks.of(removed).listed()).hasSize(owners);
+        assertThat(OwnerMarks.of(removed).operators().options()).isEqualTo(plain.options());
     }
 }
