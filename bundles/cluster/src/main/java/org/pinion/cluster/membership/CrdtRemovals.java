@@ -129,7 +129,7 @@ final class CrdtRemovals {
         return (members.trustsEverybody()
                         ? "removed, but consensus.crdt.trusted_peers is \"*\", so it can still write and is a member again if it restarts"
                         : "removed and distrusted")
-                + (running ? "; stop its daemon now" : "")
+                + (running ? "; stop its daemon now" : "; it was unreachable, so changes that only it has are given up")
                 + (secretAdmits
                         ? ". Its machine still has the cluster secret and could join under a new identity; if you do not control it, rotate"
                                 + " the secret, starting with \"ipfs-cluster-ctl secrets create\""
