@@ -263,7 +263,7 @@ final class PeerRemover implements PeerRemoval {
                 return false;
             }
             catchUp(peer);
-            return !catchUp.hasLeftQuorum(peer);
+            return !catchUp.hasLeftConfiguration(peer);
         }
 
         private void checkSecrets() {

@@ -94,7 +94,7 @@ final class RemovalCatchUp {
     }
 
     /** Whether Raft's configuration lacks a peer. Throws while Raft is not running, and is false under CRDT. */
-    boolean hasLeftQuorum(PeerId peer) {
+    boolean hasLeftConfiguration(PeerId peer) {
         Quorum members = quorum.now();
         return members != null
                 && members(members).noneMatch(member -> member.peer().equals(peer));

@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.FakeOwners;
@@ -35,9 +36,15 @@ class OwnerReviewJobTest {
 
     private final Fakes fakes = new Fakes();
 
+    private final FakeOwners source = new FakeOwners();
+
+    @AfterEach
+    void noOwnerWasEnded() {
+        assertThat(source.ended).isEmpty();
+    }
+
     @BeforeEach
     void anOwnerLacksItsPin() {
-        FakeOwners source = new FakeOwners();
         source.live.put("1", Fakes.pin(1, -1, -1).options());
         PinningModule pinning = new PinningModule(fakes.peer, fakes.writer, fakes.placement(), () -> List.of(source));
         pinning.register(new Registrations(fakes.services.context()));

@@ -345,6 +345,7 @@ class AccessControlTest {
         assertThat(send("GET /mine")).contains("401: ");
 
         assertThat(file).hasContent("guarded");
+        assertThat(control(file).isInUse()).isTrue();
     }
 
     @Test
@@ -488,18 +489,6 @@ class AccessControlTest {
         api.tokens.replaceAll((token, caller) -> Caller.ANONYMOUS);
 
         assertThat(send("GET /mine", header)).contains("401: ");
-    }
-
-    @Test
-    void theFirstUseOfAnAuthenticatorOutlastsARestartWithoutIt(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve(ApiAuthentication.FILE);
-        control = control(file);
-        api.inUse = false;
-        open();
-        api.inUse = true;
-        assertThat(send("GET /mine")).contains("401: ");
-
-        assertThat(control(file).isInUse()).isTrue();
     }
 
     @ParameterizedTest

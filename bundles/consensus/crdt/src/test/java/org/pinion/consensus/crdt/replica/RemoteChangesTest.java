@@ -458,7 +458,8 @@ class RemoteChangesTest {
 
         meetTheRemover();
 
-        assertThat(returned.names()).startsWith("moved");
+        // The copy may carry a member's claim, so it stays as a version that loses.
+        assertThat(returned.names()).containsExactly("moved", "weak and moved");
         assertThat(changes)
                 .last()
                 .matches(change -> change.pin().options().name().equals("moved"));
