@@ -73,6 +73,8 @@ final class OwnerModel {
 
         /** Whether a name may have the content as a version. */
         boolean named;
+        /** Whether the pin may list a version whose record was lost with its peer. A missing record never removes a pin. */
+        boolean mayLackRecord;
     }
 
     /** A command, from its start until all peers know its effect. */
@@ -82,6 +84,7 @@ final class OwnerModel {
         private String claimant = "";
         private Predicate<String> ends = owner -> false;
         private Runnable onSuccess = () -> {};
+        private Runnable ifDoubtful = () -> {};
         private Runnable ifAlone = () -> {};
         private final List<Command> rivals = new ArrayList<>();
         private boolean alone = true;
@@ -206,6 +209,7 @@ final class OwnerModel {
         boolean contested = unsettled.stream().anyMatch(other -> other.ends.test(owner));
         Command command = end(List.copyOf(subjects.keySet()), possibly, none -> false);
         command.claimant = owner;
+        command.ifDoubtful = () -> subjects.get(cid).mayLackRecord = true;
         subjects.get(cid).named = true;
         subjects.get(cid).unpinned = false;
         cluster.content.withdrawn.remove(cid);
@@ -233,6 +237,7 @@ final class OwnerModel {
         for (Command command : unsettled) {
             if (command.peer == peer && cluster.mode == SimulatedCluster.Mode.CRDT) {
                 command.doubtful = true;
+                command.ifDoubtful.run();
                 command.succeeded = false;
                 command.cids.forEach(cid -> release(cid, command.claimant::equals));
             }
@@ -240,18 +245,32 @@ final class OwnerModel {
     }
 
     /**
-     * A peer has lost its disk, or has one from earlier. Until it has caught up, its commands are concurrent with all earlier ones, and
-     * it may count on copies that are gone.
+     * A peer has lost its disk, or has one from earlier. Other peers may count on copies that are gone.
      */
     void diskReplaced(SimulatedPeer peer) {
         doubt(peer);
-        end(List.copyOf(subjects.keySet()), none -> false, none -> false).finish(false);
+        peerIsBehind();
         subjects.forEach((cid, subject) -> {
             subject.stored.replaceAll((owner, copies) -> 1);
-            if (List.of(peer.index).containsAll(cluster.content.holders(cid))) {
+            // A holder that is no longer allocated may just have been told of the lost copy.
+            if (cluster.content.holders(cid).stream()
+                    .map(cluster::peer)
+                    .allMatch(holder -> holder == peer || isSurplus(holder, cid, peer))) {
                 subject.stored.clear();
             }
         });
+    }
+
+    private static boolean isSurplus(SimulatedPeer holder, Cid cid, SimulatedPeer successor) {
+        return holder.isUp()
+                && holder.pin(cid)
+                        .filter(pin -> pin.isRemote(holder.id) && !pin.isRemote(successor.id))
+                        .isPresent();
+    }
+
+    /** Until a new or restored peer has caught up, its commands are concurrent with all earlier ones. */
+    void peerIsBehind() {
+        end(List.copyOf(subjects.keySet()), none -> false, none -> false).finish(false);
     }
 
     /** A copy is gone without a deletion. Until the returned command is over, other peers may still count on it. */
@@ -344,6 +363,7 @@ final class OwnerModel {
             }
             demand(
                     published.contains(cid)
+                            || subject.mayLackRecord
                             || subject.may.keySet().stream().anyMatch(owner -> !owner.equals(RandomRun.NAME)),
                     cid,
                     "has no owner, but is pinned: " + pin);

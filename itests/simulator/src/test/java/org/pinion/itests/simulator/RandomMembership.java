@@ -87,6 +87,7 @@ final class RandomMembership {
             added.trusts = added.trusts.and(id -> gone.stream().noneMatch(peer -> peer.id.equals(id)));
             behind.add(added);
             added.start();
+            model.peerIsBehind();
             return;
         }
         if (leaving == null && members.size() > minMembers) {
@@ -199,6 +200,8 @@ final class RandomMembership {
                 && cluster.members().stream().allMatch(peer -> peer == leaving || knowsOfRemoval(peer, leaving))) {
             log.accept("all members know that " + leaving + " was removed");
             cluster.former.add(leaving);
+            // A member with a full disk has stored only the distrust, and not the end of the membership.
+            cluster.members().stream().filter(member -> member.diskFull).forEach(behind::add);
             model.diskReplaced(leaving);
             leaving = null;
         }

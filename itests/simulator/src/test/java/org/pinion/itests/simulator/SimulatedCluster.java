@@ -210,14 +210,14 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** Whether every member has every change. */
     public boolean isConverged() {
+        members().stream().filter(SimulatedPeer::isUp).forEach(peer -> peer.owesPins = isRestoringPins(peer));
         return pinLog.isDelivered()
                 && recordLog.isDelivered()
-                && members().stream().noneMatch(SimulatedCluster::isRestoringPins);
+                && members().stream().noneMatch(peer -> peer.owesPins);
     }
 
     private static boolean isRestoringPins(SimulatedPeer peer) {
-        return peer.isUp()
-                && peer.process().consensus instanceof RemovalState state
+        return peer.process().consensus instanceof RemovalState state
                 && state.digest().equals(RemovalState.PENDING);
     }
 

@@ -115,6 +115,8 @@ public final class SimulatedPeer {
 
     /** Whether it has written after its removal. Its copies then no longer count. */
     boolean isOutsider;
+    /** Whether it had pins to restore after a removal when it was last seen running. */
+    boolean owesPins;
 
     private SimulatedProcess process;
 
