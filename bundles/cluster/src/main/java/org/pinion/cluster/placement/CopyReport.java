@@ -24,12 +24,13 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.placement.CopyState;
 
 /**
  * What one peer reports about one pin, reduced to what a survey needs. It is part of the response to {@code pins.copies}.
  *
- * @param state the name of a {@link CopyState}
+ * @param state the name of a {@link CopyState}, or {@code UNAVAILABLE}, which earlier releases read as unknown
  * @param checked false if the peer did not respond or could not ask its IPFS node
  * @param listed whether the peer's pin set has the pin
  * @param created the timestamp of its version in seconds since 1970; 0 if there is none
@@ -38,16 +39,21 @@ import org.pinion.spi.placement.CopyState;
 record CopyReport(String state, boolean checked, boolean listed, long created, long holders) {
     static final CopyReport NONE = new CopyReport(CopyState.UNKNOWN.name(), false, false, 0, 0);
 
+    private static final String UNAVAILABLE = "UNAVAILABLE";
+
     static CopyReport of(@Nullable PinInfo info) {
         if (info == null) {
             return NONE;
         }
         PeerPinStatus status = info.status();
         Instant created = info.created();
+        boolean unavailable = status.error().startsWith(PinErrors.COPY_UNAVAILABLE);
         return new CopyReport(
-                CopyState.of(status.status(), status.error(), status.attemptCount())
-                        .name(),
-                status.status() != TrackerStatus.CLUSTER_ERROR,
+                unavailable
+                        ? UNAVAILABLE
+                        : CopyState.of(status.status(), status.error(), status.attemptCount())
+                                .name(),
+                unavailable || status.status() != TrackerStatus.CLUSTER_ERROR,
                 status.status() != TrackerStatus.UNPINNED,
                 created == null ? 0 : created.getEpochSecond(),
                 digest(info.allocations()));
@@ -61,6 +67,10 @@ record CopyReport(String state, boolean checked, boolean listed, long created, l
             }
         }
         return CopyState.UNKNOWN;
+    }
+
+    boolean isUnavailable() {
+        return state.equals(UNAVAILABLE);
     }
 
     /** Whether the peer has this version of the pin. */

@@ -125,15 +125,21 @@ final class ReplicaSurvey implements ReplicaCheck {
 
     private CopySurvey summarize(Pin pin, Map<PeerId, CompletableFuture<CopyReport>> reports) {
         Map<PeerId, CopyState> states = new HashMap<>();
+        Set<PeerId> unavailable = new LinkedHashSet<>();
         List<CopyReport> ofOthers = new ArrayList<>();
         reports.forEach((peer, call) -> {
             CopyReport report = call.getNow(CopyReport.NONE);
             states.put(peer, report.stateOf(pin));
+            if (report.isUnavailable()) {
+                unavailable.add(peer);
+            }
             if (report.checked() && !peer.equals(self)) {
                 ofOthers.add(report);
             }
         });
         return new CopySurvey(
-                states, !ofOthers.isEmpty() && ofOthers.stream().noneMatch(report -> report.confirms(pin)));
+                states,
+                !ofOthers.isEmpty() && ofOthers.stream().noneMatch(report -> report.confirms(pin)),
+                unavailable);
     }
 }

@@ -36,6 +36,9 @@ public final class PinErrors {
     /** The pin kept failing until its deadline. The error of its last attempt follows. */
     public static final String DEADLINE_PASSED = "pin deadline passed";
 
+    /** The peer may have the content, on a disk that it cannot read now. The status is {@code cluster_error}. */
+    public static final String COPY_UNAVAILABLE = "copy unavailable";
+
     private static final Pattern CODEC_CODE = Pattern.compile(UNKNOWN_CODEC + " 0x([0-9a-f]{1,15})\\b");
 
     /** How Kubo reports an unknown codec. */

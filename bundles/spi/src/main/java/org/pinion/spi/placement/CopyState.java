@@ -33,7 +33,7 @@ public enum CopyState {
     KEEPS_FAILING,
     /** The copy does not fit on the peer. */
     NO_SPACE,
-    /** The peer is unreachable, or its pin set is behind: it may or may not have a copy. */
+    /** The peer is unreachable, its pin set is behind, or its disk has failed: it may or may not have a copy. */
     UNKNOWN;
 
     /** Trackers retry forever, but a move must not wait forever. */

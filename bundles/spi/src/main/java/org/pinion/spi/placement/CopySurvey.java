@@ -15,6 +15,7 @@ package org.pinion.spi.placement;
 
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
@@ -23,11 +24,18 @@ import org.pinion.ipld.multiformats.PeerId;
  * @param states the state of each peer that was asked
  * @param disputed whether other peers have another version of the pin, or none, and no other peer has this one. This peer's
  *     pin set may then be behind, and a write could undo an unpin
+ * @param unavailable the peers whose state is {@code UNKNOWN} because their copy is on a disk that they cannot read now
  */
-public record CopySurvey(Map<PeerId, CopyState> states, boolean disputed) {
-    /** Copies the states. */
+public record CopySurvey(Map<PeerId, CopyState> states, boolean disputed, Set<PeerId> unavailable) {
+    /** Copies the collections. */
     public CopySurvey {
         states = Map.copyOf(states);
+        unavailable = Set.copyOf(unavailable);
+    }
+
+    /** A survey without unavailable copies. */
+    public CopySurvey(Map<PeerId, CopyState> states, boolean disputed) {
+        this(states, disputed, Set.of());
     }
 
     /** The state of a peer; {@code UNKNOWN} if it was not asked. */

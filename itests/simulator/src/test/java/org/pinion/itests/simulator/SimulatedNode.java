@@ -42,9 +42,11 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.StoredBlock;
+import org.pinion.spi.ipfsconnector.UnavailableCopies;
 
 /** An IPFS node that collects garbage at once, so that a wrong unpin always costs the copy. It survives restarts of its peer. */
-public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks, IpfsScrub, PinMeter {
+public final class SimulatedNode
+        implements IpfsConnector, IpfsRepo, IpfsBlocks, IpfsScrub, PinMeter, UnavailableCopies {
     private static final Duration PIN_TIMEOUT = Duration.ofSeconds(10);
 
     /** The content of which it has all blocks, pinned or just added. */
@@ -67,6 +69,9 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
 
     public int measurements;
     public int fetches;
+
+    /** The copies that are on a failed disk. */
+    public final Set<Cid> unavailable = new TreeSet<>();
 
     private final SimulatedPeer peer;
     private final SimulatedContent content;
@@ -230,5 +235,10 @@ public final class SimulatedNode implements IpfsConnector, IpfsRepo, IpfsBlocks,
     @Override
     public Map<Cid, Long> fetchedBytes() {
         return new TreeMap<>(fetching);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isUnavailable(Cid root) {
+        return respond(() -> unavailable.contains(root));
     }
 }

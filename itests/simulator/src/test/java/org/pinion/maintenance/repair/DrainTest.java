@@ -42,7 +42,9 @@ import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.query.PeerQueries;
@@ -366,5 +368,44 @@ class DrainTest extends RepairFixture {
             }
             assertThat(audit.remaining()).isOne();
         }
+    }
+
+    private void failDisk(int index, Cid cid) {
+        floor.remove(cid);
+        node(index).copies.remove(cid);
+        node(index).pins.remove(cid);
+        node(index).unavailable.add(cid);
+        node(index).failure = "disk full";
+        cluster.peer(index).get(PinTracker.class).recover(cid);
+        cluster.run(Duration.ofMinutes(3));
+    }
+
+    @Test
+    void theOnlyCopyOnAFailedDiskBlocksARemovalAndADrainUntilTheDiskReturns() {
+        start(3);
+        Cid only = pin(1, 1, 2);
+        cluster.run(Duration.ofSeconds(10));
+        failDisk(2, only);
+
+        assertRemovalIsRefused(only);
+        assertThatThrownBy(() -> SimulatedCluster.drain(commands(1).leave("peer2", false, true)))
+                .hasMessageContainingAll("not safe to remove", only.toString());
+
+        node(2).unavailable.clear();
+        node(2).copies.add(only);
+        node(2).pins.put(only, IpfsPinStatus.RECURSIVE);
+        cluster.runUntil(Duration.ofMinutes(15), () -> isSafe(2));
+        assertThat(node(allocations(only).get(0)).copies).contains(only);
+    }
+
+    @Test
+    void aCopyOnAFailedDiskIsReplacedFromAnotherHolder() {
+        start(3);
+        Cid shared = pin(2, 2, 1, 2);
+        cluster.run(Duration.ofSeconds(10));
+
+        failDisk(2, shared);
+
+        assertThat(allocations(shared)).containsExactlyInAnyOrder(0, 1);
     }
 }

@@ -436,7 +436,7 @@ public abstract class AbstractTracker
 
     @Override
     public final CompletionStage<PinInfo> reconcile(Cid cid) {
-        return read(() -> workers.call(BUSY, () -> statuses.check(cid, true)).thenCompose(found -> found));
+        return read(() -> workers.call(BUSY, () -> statuses.verify(cid)).thenCompose(found -> found));
     }
 
     @Override

@@ -30,6 +30,9 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.ipfsconnector.UnavailableCopies;
+import org.pinion.spi.pintracker.PinErrors;
+import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.state.PinState;
 
 /**
@@ -37,6 +40,9 @@ import org.pinion.spi.state.PinState;
  * request. Thread-safe; methods read the datastore.
  */
 final class StatusReader {
+    private static final String UNAVAILABLE =
+            PinErrors.COPY_UNAVAILABLE + ": blocks are on a failed disk or in a missing file";
+
     private final InstantSource clock;
     private final TrackerEngine engine;
     private final PinsetCatchUp catchUp;
@@ -165,6 +171,37 @@ final class StatusReader {
             }
             return engine.operations().get(cid) == null ? answered(tracked, pin, held) : info(tracked);
         });
+    }
+
+    /** The status on which other peers base a move: as {@link #check}, but a copy on a failed disk is neither present nor absent. */
+    CompletionStage<PinInfo> verify(Cid cid) {
+        return check(cid, true).thenCompose(info -> {
+            CopyState state = CopyState.of(
+                    info.status().status(), info.status().error(), info.status().attemptCount());
+            IpfsConnector node = ipfs.get();
+            if (!(node instanceof UnavailableCopies copies) || !(state.isFailed() || state.isInProgress())) {
+                return CompletableFuture.completedFuture(info);
+            }
+
+            return copies.isUnavailable(cid).thenCompose(unavailable -> {
+                if (unavailable) {
+                    return CompletableFuture.completedFuture(unknown(tracked(cid, pins.get()), UNAVAILABLE));
+                }
+                return state.mayHaveContent() ? CompletableFuture.completedFuture(info) : unlessReturned(node, info);
+            });
+        });
+    }
+
+    /** A copy that has returned with its disk must not pass for a failed one while its retry waits. */
+    private CompletableFuture<PinInfo> unlessReturned(IpfsConnector node, PinInfo failed) {
+        Tracked tracked = tracked(failed.cid(), pins.get());
+        Pin pin = tracked.pin();
+        return pin == null
+                ? CompletableFuture.completedFuture(failed)
+                : node.pinStatus(pin)
+                        .thenApply(held -> held.isPinned(pin.maxDepth())
+                                ? unknown(tracked, "the copy has returned, and is being pinned again")
+                                : failed);
     }
 
     /** Every change of a pin queues it again, also at the peers that hold it. */

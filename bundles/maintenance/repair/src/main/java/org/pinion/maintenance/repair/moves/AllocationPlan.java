@@ -67,7 +67,9 @@ record AllocationPlan(List<PeerId> targets, List<PeerId> added, boolean optional
                 continue;
             }
             boolean useless = state == CopyState.NO_SPACE
-                    || (replaceFailing && state == CopyState.KEEPS_FAILING)
+                    || (replaceFailing
+                            && (state == CopyState.KEEPS_FAILING
+                                    || survey.unavailable().contains(holder)))
                     || (abandoned.contains(holder) && state != CopyState.COMPLETE);
             (useless ? replaceable : staying).add(holder);
         }

@@ -158,6 +158,12 @@ final class PinMove {
             return;
         }
         review(pin, survey, cluster);
+        if (survey.unavailable().containsAll(pin.allocations())) {
+            // No target could fetch it, and a drain should say so at once.
+            end(false);
+            return;
+        }
+
         AllocationPlan plan = proposal == null
                 ? AllocationPlan.of(
                         pin, survey, cluster, moves.view(), abandoned, (holders, count) -> choose(pin, holders, count))
