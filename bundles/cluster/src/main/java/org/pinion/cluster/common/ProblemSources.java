@@ -95,6 +95,7 @@ public final class ProblemSources {
                 }
             }
         }
+        SpaceProblems.reduce(all);
         all.sort(Comparator.comparing(Problem::since));
         return all;
     }

@@ -191,4 +191,18 @@ class ProblemsTest {
     private static TreeMap<String, Problem> problems(String code, String text) {
         return new TreeMap<>(Map.of(code, new Problem(code, text, Instant.ofEpochSecond(7))));
     }
+
+    @Test
+    void aFullDiskIsOneProblem() {
+        fakes.problems.setSource(() -> wrong);
+        for (String code :
+                List.of("disk-low", "high-water-reached", "ipfs-above-watermark", "disk-full", "no-leader")) {
+            wrong.add(new Problem(code, "text", Instant.EPOCH));
+        }
+        wrong.add(new Problem("audit-unwritable", "cannot write: disk full: 0 bytes are free", Instant.EPOCH));
+        assertThat(fakes.problems.byCode()).containsOnlyKeys("disk-full", "no-leader");
+
+        wrong.removeIf(problem -> problem.code().equals("disk-full"));
+        assertThat(fakes.problems.byCode()).containsOnlyKeys("high-water-reached", "audit-unwritable", "no-leader");
+    }
 }
