@@ -40,6 +40,8 @@ import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.start.StartProgress;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.internal.GuardMemory;
 
 /**
  * Follows the two steps of a start. The peer is operational, and takes part in the cluster, once consensus is ready, the IPFS node
@@ -57,6 +59,7 @@ final class PeerReadiness {
     private final Part<Datastore> datastore;
     private final List<Part<?>> needed;
     private volatile boolean hadDatastore;
+    private final Guards guards;
     private final Lane lane;
     private final Part<StartProgress> progress;
     private final Part<JoinState> join;
@@ -94,6 +97,7 @@ final class PeerReadiness {
                 peer.part(Monitor.class),
                 peer.part(Allocator.class),
                 ipfs);
+        guards = new Guards(peer.parts());
         progress = peer.part(StartProgress.class);
         join = peer.part(JoinState.class);
         this.whenOperational = whenOperational;
@@ -115,6 +119,7 @@ final class PeerReadiness {
                     .filter(problem -> problem.code().equals(StoreFaults.UNWRITABLE))
                     .forEach(problem -> missing.add("the datastore cannot write: " + problem.text()));
         }
+        guards.absentForContent().map(GuardMemory::describeAbsence).ifPresent(missing::add);
         if (!isAnnounced()) {
             Optional.ofNullable(join.now()).flatMap(JoinState::waiting).ifPresent(missing::add);
             String waiting = waitsFor;

@@ -99,6 +99,11 @@ public final class Guards {
         return anyBlocks(snapshot.running, cid);
     }
 
+    /** The name of an absent guard without which all content is refused; empty if there is none. Does not wait for it. */
+    public Optional<String> absentForContent() {
+        return Optional.ofNullable(absent(snapshot, Guard.Aspect.CONTENT));
+    }
+
     /** The limit for content that is being added. */
     public SizeLimit sizeLimit() {
         return lowest(guard -> guard.sizeLimit());

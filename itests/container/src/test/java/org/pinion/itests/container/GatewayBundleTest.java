@@ -122,16 +122,18 @@ class GatewayBundleTest {
 
         PeerShell.run(peer, "bundle:uninstall org.pinion.denylist").expectSuccess();
         assertThat(peer.stop()).isZero();
-        peer.start();
+        peer.startWithoutWaiting();
         awaitResponse(gateway, 503, "guards off denylist");
-        assertThat(peer.ctl("guards").expectSuccess()).containsPattern("denylist +absent");
+        awaitResponse(request("GET", peer.apiPort(), "/health/ready"), 503, "guards off denylist");
         Await.until(
                 "the problem is reported",
                 LIMIT,
                 () -> peer.log().contains("problem guard-absent") ? "" : "not yet",
                 peer::log);
 
+        assertThat(peer.ctl("guards").expectSuccess()).containsPattern("denylist +absent");
         peer.ctl("guards", "off", "denylist").expectSuccess();
+        peer.awaitReady();
         awaitResponse(gateway, 200, BLOCKED);
 
         String denylist = Program.bundle("org.pinion.denylist").toUri().toString();
