@@ -25,10 +25,12 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.ComponentConstants;
+import org.pinion.common.Backoff;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.start.BackgroundStarts;
 import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.start.Restartable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ import org.slf4j.LoggerFactory;
 final class BackgroundStart implements BackgroundStarts.Handle {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.exec");
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+    private static final Backoff RESTARTS = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
     /** Where and how the service is registered. */
     record Target(BundleContext context, List<Class<?>> contracts, Dictionary<String, Object> properties) {}
@@ -43,15 +46,19 @@ final class BackgroundStart implements BackgroundStarts.Handle {
     private final Target target;
     private final String component;
     private final Supplier<? extends AutoCloseable> factory;
+    private final Executors executors;
     private final Lane lane;
     /** Withdraws what is registered now: the service, or the {@link PendingStart} in its place. */
     private final AtomicReference<@Nullable Runnable> withdrawal = new AtomicReference<>();
 
     private volatile boolean closed;
+    /** Belongs to the lane. */
+    private long restarts;
 
     BackgroundStart(Target target, Supplier<? extends AutoCloseable> factory, Executors executors) {
         this.target = target;
         this.factory = factory;
+        this.executors = executors;
         component = String.valueOf(target.properties().get(ComponentConstants.COMPONENT_NAME));
         lane = executors.lane(component.replace("org.pinion.", "") + ".start", 1);
     }
@@ -100,6 +107,23 @@ final class BackgroundStart implements BackgroundStarts.Handle {
         replace(() -> {
             unregister(registration);
             release(service);
+        });
+        if (service instanceof Restartable restartable) {
+            long startedNanos = executors.nanoTime();
+            var unused = restartable
+                    .restartRequested()
+                    .thenAccept(reason -> lane.executeAlways(() -> restart(reason, startedNanos)));
+        }
+    }
+
+    /** The failed service stays registered during the backoff, because it may still be of some use. */
+    private void restart(String reason, long startedNanos) {
+        restarts = executors.nanoTime() - startedNanos > RESTARTS.max().toNanos() ? 1 : restarts + 1;
+        Duration delay = RESTARTS.after(restarts);
+        LOG.warn("{} is started again in {} s: {}", component, delay.toSeconds(), reason);
+        lane.schedule(delay, () -> {
+            publishPending(Optional.empty());
+            attempt();
         });
     }
 

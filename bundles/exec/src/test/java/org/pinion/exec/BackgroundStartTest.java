@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.start.Restartable;
 
 class BackgroundStartTest {
     private final TestServices services = new TestServices();
@@ -96,5 +98,29 @@ class BackgroundStartTest {
         assertThat(closes).hasValue(1);
         assertThat(changes).hasValue(0);
         assertThat(pending.now()).isNull();
+    }
+
+    private record Failing(CompletableFuture<String> restartRequested, Runnable onClose)
+            implements Restartable, AutoCloseable {
+        @Override
+        public void close() {
+            onClose.run();
+        }
+    }
+
+    @Test
+    void aServiceThatAsksForItIsReplacedWithBackoff() {
+        begin(() -> new Failing(new CompletableFuture<>(), closes::incrementAndGet));
+
+        for (int seconds : List.of(1, 2, 4)) {
+            Failing failed = (Failing) registered.now();
+            failed.restartRequested().complete("an fsync has failed");
+            executors.advance(Duration.ofSeconds(seconds).minusMillis(1));
+            assertThat(registered.now()).isSameAs(failed);
+
+            executors.advance(Duration.ofMillis(1));
+            assertThat(registered.now()).isNotNull().isNotSameAs(failed);
+        }
+        assertThat(closes).hasValue(3);
     }
 }
