@@ -38,6 +38,12 @@ if ! is_utf8; then
         ! is_utf8 || break
     done
 fi
+# Java tells a full disk from a broken one only by the system's message, so that has to be in English. LC_ALL would override it.
+if [ -n "${LC_ALL-}" ]; then
+    name=$LC_ALL
+    { unset "${!LC_@}" && export LANG="$name"; } 2>/dev/null
+fi
+export LC_MESSAGES=C
 for argument; do
     # In UTF-8 a dot matches no byte that is out of place.
     if ! [[ $argument =~ ^.*$ ]]; then
