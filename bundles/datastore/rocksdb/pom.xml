@@ -34,5 +34,10 @@
       <artifactId>org.pinion.itests.testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.exec</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

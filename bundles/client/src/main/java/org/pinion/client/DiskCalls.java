@@ -60,4 +60,9 @@ public final class DiskCalls {
                 .with("force", force)
                 .one(CommandResult.class);
     }
+
+    /** Gives up the blocks that the peer has recovered from its disks and that no pin needs. Restore all pins first. */
+    public CommandResult release() {
+        return calls.request("POST", "/disks/release").one(CommandResult.class);
+    }
 }

@@ -67,6 +67,18 @@ public interface Datastore {
         sync();
     }
 
+    /**
+     * As {@link #sync(Duration)}, but {@link Durability#UNLOGGED} writes may stay unsynced. It therefore does not wait for a disk that only
+     * has blocks, and does not fail with one.
+     */
+    default void syncLogged(Duration patience) {
+        if (patience.isZero()) {
+            sync();
+        } else {
+            sync(patience);
+        }
+    }
+
     /** Bytes on disk of a space, estimated. */
     long approximateBytes(Space space);
 

@@ -71,6 +71,11 @@ public final class Salvage {
         return incomplete.isEmpty() && !ownRowsIncomplete;
     }
 
+    /** Whether all rows are readable that say where a block is and whether a pin needs it. */
+    public boolean knowsAllBlocks() {
+        return !ownRowsIncomplete && !incomplete.contains(Space.NODE);
+    }
+
     /**
      * Copies the rows into an empty store and syncs it. An incomplete pin set is left out with all consensus data.
      *

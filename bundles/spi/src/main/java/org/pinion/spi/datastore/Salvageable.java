@@ -16,6 +16,7 @@ package org.pinion.spi.datastore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Implemented by a {@link DatastoreFactory} that can make a damaged store usable again. */
@@ -34,4 +35,9 @@ public interface Salvageable {
      * @throws org.pinion.spi.ClusterException with code {@code STORAGE} if the store is in use or the disk is too full
      */
     List<String> salvage(Path folder, Map<String, Object> settings);
+
+    /** As {@link #salvage(Path, Map)}; {@code progress} receives a line for people now and then, on the calling thread. */
+    default List<String> salvage(Path folder, Map<String, Object> settings, Consumer<String> progress) {
+        return salvage(folder, settings);
+    }
 }

@@ -15,6 +15,7 @@ package org.pinion.spi.datastore;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
@@ -39,7 +40,10 @@ public final class StoreFaults {
 
     /** The problem for the failure that keeps the store from writing; none if that is null. */
     public List<Problem> unwritable(@Nullable String failure) {
-        return unwritable.look(failure == null ? null : failure + "; check the disk, then restart the peer");
+        return unwritable.look(
+                failure == null
+                        ? null
+                        : failure + "; check the disk. The datastore is reopened when that takes writes");
     }
 
     /** The problem for a description of corrupt files; none if that is null. */
@@ -48,5 +52,11 @@ public final class StoreFaults {
                 damage == null
                         ? null
                         : damage + "; check the disk, then stop the peer and run \"" + Salvageable.COMMAND + "\"");
+    }
+
+    /** Whether the system has refused a write for lack of space or of quota. The launcher makes its messages English. */
+    public static boolean isOutOfSpace(Throwable failure) {
+        String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
+        return message.contains("no space left") || message.contains("quota exceeded");
     }
 }

@@ -17,14 +17,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,6 +43,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
@@ -244,17 +248,17 @@ final class ContentCluster implements AutoCloseable {
     static List<Path> flipBit(TestPeer peer, Content content, int offset) throws IOException {
         String wanted = new String(content.bytes(), offset, 32, StandardCharsets.ISO_8859_1);
         List<Path> damaged = new ArrayList<>();
-        try (Stream<Path> all = Files.walk(peer.folder())) {
-            for (Path file : all.filter(path -> path.toString().matches(".*\\.(blob|seg)"))
-                    .toList()) {
+        for (Path file : DiskFaults.files(peer.folder(), ".*[.](blob|seg)")) {
+            try {
                 int at = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).indexOf(wanted);
                 if (at >= 0) {
-                    try (RandomAccessFile stored = new RandomAccessFile(file.toFile(), "rw")) {
-                        stored.seek(at);
-                        stored.write(content.bytes()[offset] ^ 1);
+                    try (FileChannel stored = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                        stored.write(ByteBuffer.wrap(new byte[] {(byte) (content.bytes()[offset] ^ 1)}), at);
                     }
                     damaged.add(file);
                 }
+            } catch (NoSuchFileException compacted) {
+                // A running peer deletes files at any time.
             }
         }
         return damaged;

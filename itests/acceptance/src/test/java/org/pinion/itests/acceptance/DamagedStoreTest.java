@@ -312,17 +312,27 @@ class DamagedStoreTest {
             System.out.println("skipped what needs prlimit");
             return;
         }
-        Program.run(
-                        Map.of(),
-                        peer.folder(),
-                        InputStream.nullInputStream(),
-                        List.of("prlimit", "--pid", "" + peer.pid(), "--fsize=0"))
-                .expectSuccess();
+        limitFileSize(peer, "0");
 
         assertThat(peer.post("/pins/" + cid + "?name=refused").status()).isGreaterThanOrEqualTo(500);
 
         awaitProblem(peer, "datastore-unwritable");
         assertThat(peer.get("/health/ready").status()).isEqualTo(503);
         assertThat(peer.get("/health/ready").body()).contains("the datastore cannot write");
+
+        limitFileSize(peer, "unlimited");
+        cluster.await(
+                "the datastore is reopened",
+                () -> peer.post("/pins/" + cid + "?name=accepted").status() == 200 ? "" : "not yet");
+        peer.awaitReady();
+    }
+
+    private static void limitFileSize(TestPeer peer, String bytes) {
+        Program.run(
+                        Map.of(),
+                        peer.folder(),
+                        InputStream.nullInputStream(),
+                        List.of("prlimit", "--pid", "" + peer.pid(), "--fsize=" + bytes + ":"))
+                .expectSuccess();
     }
 }

@@ -16,6 +16,8 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,7 +75,11 @@ final class DurabilityScenario implements AutoCloseable {
     static ContentCluster startCluster(boolean raft, Path folder) {
         AtomicInteger created = new AtomicInteger();
         ContentCluster cluster = new ContentCluster(5, raft, folder, json -> {
-            int megabytes = MEGABYTES.get(created.getAndIncrement() % MEGABYTES.size());
+            int index = created.getAndIncrement();
+            if (index % 2 == 1) {
+                addDataDisks(json, folder.resolve("peer" + index));
+            }
+            int megabytes = MEGABYTES.get(index % MEGABYTES.size());
             json.withObject("/ipfs_connector/embedded").put("storage_max", megabytes + "MB");
             json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", TeamPeer.address(TestPeer.freePort()));
             json.withObject("/api/restapi").put("authentication", "none");
@@ -101,6 +107,14 @@ final class DurabilityScenario implements AutoCloseable {
             } while (System.nanoTime() < end);
         } finally {
             cluster.restore("maintenance.repair.grace_period");
+        }
+    }
+
+    private static void addDataDisks(ObjectNode json, Path peerFolder) {
+        ArrayNode disks = json.putObject("datastore").putObject("rocksdb").putArray("disks");
+        for (String name : List.of("disk-a", "disk-b")) {
+            assertThat(peerFolder.resolve(name).toFile().mkdirs()).isTrue();
+            disks.add(peerFolder.resolve(name).toString());
         }
     }
 

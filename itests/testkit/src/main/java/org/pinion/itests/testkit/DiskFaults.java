@@ -17,9 +17,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -31,14 +33,20 @@ import java.util.stream.Stream;
 public final class DiskFaults {
     private DiskFaults() {}
 
-    /** The files below a folder whose names match a regular expression, sorted by path. */
+    /** The files below a folder whose names match a regular expression, sorted by path. Files may be deleted meanwhile. */
     public static List<Path> files(Path folder, String name) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(Files::isRegularFile)
-                    .filter(file -> file.getFileName().toString().matches(name))
-                    .sorted()
-                    .toList();
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(folder)) {
+            for (Path entry : entries.toList()) {
+                if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+                    found.addAll(files(entry, name));
+                } else if (Files.isRegularFile(entry)
+                        && entry.getFileName().toString().matches(name)) {
+                    found.add(entry);
+                }
+            }
         }
+        return found.stream().sorted().toList();
     }
 
     /** The largest of {@link #files}; fails if there is none. */

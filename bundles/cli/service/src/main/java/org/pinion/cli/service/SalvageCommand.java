@@ -16,12 +16,13 @@ package org.pinion.cli.service;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.cli.launcher.NewStoreFlag;
 import org.pinion.cli.launcher.StoppedPeer;
 import org.pinion.spi.datastore.Salvageable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
 /** Makes the damaged datastore of a stopped peer usable again. */
@@ -31,12 +32,16 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "For a peer that refuses to start with its datastore, or reports datastore-corrupt. Deletes nothing: if the",
             "store has to be rewritten, which needs free space for a copy without packs/, the old files stay in a",
-            "subfolder. Then runs \"state verify --blocks\", so that the peer fetches lost blocks after its next start."
+            "subfolder. Rebuilds a lost or incomplete index of the blocks from the disks, and resumes if it is run again.",
+            "Then runs \"state verify --blocks\", so that the peer fetches lost blocks after its next start."
         })
 final class SalvageCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private ServiceCommand program;
+
+    @Mixin
+    private NewStoreFlag newStore = new NewStoreFlag();
 
     @Override
     public Integer call() throws IOException {
@@ -45,13 +50,14 @@ final class SalvageCommand implements Callable<Integer> {
                 program.surroundings,
                 ServiceCommand.NAME,
                 program.folder(),
-                Map.of(),
+                newStore.flags(program.surroundings),
                 "salvaging",
                 (files, factory, section) -> {
                     if (!(factory instanceof Salvageable store)) {
                         throw new CommandFailed("salvaging: the datastore " + factory.name() + " does not support it");
                     }
-                    List<String> report = store.salvage(section.folder(), section.settings());
+                    List<String> report =
+                            store.salvage(section.folder(), section.settings(), program.surroundings.err()::println);
                     (report.isEmpty() ? List.of("the datastore needs no salvage") : report).forEach(out::println);
                 });
         return Main.run(program.surroundings, "--config", program.folder().toString(), "state", "verify", "--blocks");

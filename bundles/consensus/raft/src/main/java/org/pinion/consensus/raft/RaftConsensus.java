@@ -419,7 +419,7 @@ public final class RaftConsensus extends StoredRecords
                 used.writer().written();
             });
             new RecordStorage(used, recordFeed).clear(batch -> used.store().write(batch, Durability.LATER));
-            used.store().sync();
+            used.store().syncLogged(Duration.ZERO);
         } catch (IOException | RuntimeException e) {
             used.writer().discarded();
             LOG.error("could not clean up the data of this removed peer; delete {}: {}", folder, e.toString());

@@ -17,22 +17,27 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
 import org.pinion.spi.datastore.ScrubbableStore;
 import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.datastore.StoreMonitor;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.start.Restartable;
 
 /** The store of this peer, in {@code pinion/data/mvstore} of its folder, or in {@code mvstore} of one of its own. */
-final class MvDatastore extends ForwardingDatastore implements ScrubbableStore, ProblemSource, AutoCloseable {
+final class MvDatastore extends ForwardingDatastore
+        implements ScrubbableStore, ProblemSource, Restartable, AutoCloseable {
     private final MvStore store;
     private final FullDisk fullDisk;
     private final StoreFaults faults;
+    private final StoreMonitor monitor;
 
     /** Opens the store; fails when it is in use or damaged. */
     MvDatastore(PeerFolder folder, Executors executors, Map<String, Object> properties) {
@@ -44,6 +49,7 @@ final class MvDatastore extends ForwardingDatastore implements ScrubbableStore, 
         this.store = store;
         fullDisk = new FullDisk(store.freeSpace(), executors.clock());
         faults = new StoreFaults(executors);
+        monitor = new StoreMonitor(store.freeSpace(), this::check, executors);
     }
 
     private static Path data(PeerFolder folder, @Nullable Object chosen) {
@@ -59,7 +65,16 @@ final class MvDatastore extends ForwardingDatastore implements ScrubbableStore, 
     }
 
     @Override
+    public CompletionStage<String> restartRequested() {
+        return monitor.restartRequested();
+    }
+
+    @Override
     public List<Problem> problems() {
+        return monitor.problems();
+    }
+
+    private List<Problem> check() {
         List<Problem> problems = new ArrayList<>(fullDisk.problems());
         problems.addAll(faults.unwritable(store.writeFailure()));
         problems.addAll(faults.corrupt(store.damage()));
@@ -69,6 +84,7 @@ final class MvDatastore extends ForwardingDatastore implements ScrubbableStore, 
     /** Writes what is left and closes the file; whoever still reads gets {@code UNAVAILABLE}. */
     @Override
     public void close() {
+        monitor.close();
         store.close();
     }
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.StoreFaults;
 
 /** The cluster's view of what MVStore throws. */
 final class MvFailures {
@@ -29,11 +30,9 @@ final class MvFailures {
     /** A failure of {@code what} on the open store in {@code file}. */
     static ClusterException of(String what, Path file, Exception failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (String.valueOf(cause.getMessage()).contains("No space left")) {
+            if (StoreFaults.isOutOfSpace(cause)) {
                 return storage(
-                        "disk full: nothing more can be written to " + file
-                                + "; free some space, then restart the datastore",
-                        failure);
+                        "disk full: nothing more can be written to " + file + "; free some space and retry", failure);
             }
         }
         return storage(what + " the datastore in " + file + " failed: " + text(failure), failure);

@@ -27,6 +27,7 @@ import org.pinion.spi.datastore.FreeSpace;
 record BlockDisk(
         long id,
         Path folder,
+        DiskIo io,
         Role role,
         long capacity,
         FreeSpace space,
@@ -79,7 +80,11 @@ record BlockDisk(
     }
 
     BlockDisk with(Health next, String why) {
-        return new BlockDisk(id, folder, role, capacity, space, fileSystem, next, why);
+        return new BlockDisk(id, folder, io, role, capacity, space, fileSystem, next, why);
+    }
+
+    BlockDisk with(Role nextRole, long nextCapacity) {
+        return new BlockDisk(id, folder, io, nextRole, nextCapacity, space, fileSystem, health, failure);
     }
 
     /** The bytes of content that fit into the file system; 0 if it has just vanished. */
@@ -104,9 +109,11 @@ record BlockDisk(
 
     /** The configured capacity, or else the size of the file system. */
     long size() {
-        return capacity > 0 || !isReadable()
-                ? capacity
-                : space.folder().toFile().getTotalSpace();
+        return capacity > 0 || !isReadable() ? capacity : fileSystemBytes();
+    }
+
+    long fileSystemBytes() {
+        return isHome() ? space.folder().toFile().getTotalSpace() : io.room().total();
     }
 
     long segmentBytes() {

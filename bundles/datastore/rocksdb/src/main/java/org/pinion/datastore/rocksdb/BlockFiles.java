@@ -14,10 +14,8 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.EOFException;
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -40,6 +38,7 @@ final class BlockFiles implements StoreDisks {
     private final SegmentCatalog catalog;
     private final DiskSet disks;
     private final DiskUsage usage;
+    private final RecoveredRows recovered;
     /** How many bytes are usable of each segment that lacks blocks. */
     private final NavigableMap<Long, Long> damagedSegments = new ConcurrentSkipListMap<>();
     /** Guarded by itself. */
@@ -57,7 +56,8 @@ final class BlockFiles implements StoreDisks {
         }
     }
 
-    BlockFiles(SegmentCatalog catalog, DiskSet disks) {
+    BlockFiles(SegmentCatalog catalog, DiskSet disks, RecoveredRows recovered) {
+        this.recovered = recovered;
         this.catalog = catalog;
         this.disks = disks;
         usage = new DiskUsage(catalog, disks);
@@ -69,6 +69,10 @@ final class BlockFiles implements StoreDisks {
 
     DiskSet diskSet() {
         return disks;
+    }
+
+    RecoveredRows recovered() {
+        return recovered;
     }
 
     DiskUsage usage() {
@@ -93,22 +97,18 @@ final class BlockFiles implements StoreDisks {
     }
 
     private byte[] read(BlockDisk disk, Place place) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(pathOf(disk, place).toFile(), "r")) {
-            byte[] block = new byte[place.length()];
-            file.seek(place.offset());
-            file.readFully(block);
-            disks.readSucceeded(disk.id());
+        try {
+            byte[] block = disk.io().read(pathOf(disk, place), place.offset(), place.length());
+            disks.readEnded(disk, false);
             return block;
         } catch (EOFException cut) {
             throw damaged(disk, place, "are past its end");
+        } catch (NoSuchFileException missing) {
+            throw damaged(disk, place, "are gone with the file");
+        } catch (OverloadException e) {
+            throw e;
         } catch (IOException e) {
-            if (Files.notExists(pathOf(disk, place))) {
-                throw damaged(disk, place, "are gone with the file");
-            }
-            if (RocksFailures.isOutOfFiles(e) || (disk.isHome() && e instanceof FileNotFoundException)) {
-                throw e;
-            }
-            disks.readFailed(disk.id());
+            disks.readEnded(disk, true);
             throw damaged(disk, place, "cannot be read: " + e.getMessage());
         }
     }
@@ -129,12 +129,26 @@ final class BlockFiles implements StoreDisks {
     }
 
     /** Searches the disks for the file of a segment that has no entry. */
-    @Nullable
-    BlockDisk diskWith(long segment) {
-        return disks.all().stream()
-                .filter(disk -> disk.isReadable() && Files.exists(disk.files().segment(segment)))
-                .findAny()
-                .orElse(null);
+    private @Nullable BlockDisk diskWith(long segment) {
+        for (BlockDisk disk : disks.all()) {
+            try {
+                if (disk.isReadable() && disk.io().exists(segment)) {
+                    return disk;
+                }
+            } catch (IOException e) {
+                disks.probe(disk.id());
+            }
+        }
+        return null;
+    }
+
+    /** A number for a new segment. The index may have lost its last writes, so the disks are searched too. */
+    long unusedNumber() {
+        long number = catalog.nextNumber();
+        while (diskWith(number) != null) {
+            number = catalog.nextNumber();
+        }
+        return number;
     }
 
     private static Path pathOf(BlockDisk disk, Place place) {
@@ -182,7 +196,7 @@ final class BlockFiles implements StoreDisks {
         return disk != null && disk.isReadable();
     }
 
-    /** Compares a segment with its file. Returns the file's size, or -1 if it lacks blocks or its disk has failed. */
+    /** Compares a segment with its file. Returns the file's size, or -1 if it lacks blocks or cannot be opened. */
     long examine(long number) {
         Segment segment = catalog.get(number);
         BlockDisk disk = segment == null ? null : disks.get(segment.disk());
@@ -193,8 +207,16 @@ final class BlockFiles implements StoreDisks {
         if (!disk.isReadable()) {
             return -1;
         }
-        long size = disk.files().segment(number).toFile().length();
-        long usable = segment.isOpen() ? size : Math.min(size, segment.durable());
+        long size;
+        try {
+            size = disk.io().size(number);
+        } catch (OverloadException e) {
+            return -1;
+        } catch (IOException e) {
+            size = -1;
+        }
+
+        long usable = Math.max(0, segment.isOpen() ? size : Math.min(size, segment.durable()));
         if (usable >= segment.length() || !SegmentRows.isUsedBehind(catalog.rows(), number, usable)) {
             if (damagedSegments.remove(number) != null) {
                 faults.incrementAndGet();
@@ -206,6 +228,11 @@ final class BlockFiles implements StoreDisks {
             faults.incrementAndGet();
         }
         return -1;
+    }
+
+    /** Tells the readers of {@link #faultRevision} that blocks were recovered. */
+    void blocksReturned() {
+        faults.incrementAndGet();
     }
 
     /** Makes the blocks beyond a segment's durable length unavailable at once, and keeps them so when their disk returns. */
@@ -261,7 +288,8 @@ final class BlockFiles implements StoreDisks {
                 return null;
             }
             int others = damagedSegments.size() + damagedPacks.cardinality() - 1;
-            return example + (others > 0 ? " and " + others + " more files are" : " is") + " missing or truncated";
+            return example + (others > 0 ? " and " + others + " more files are" : " is")
+                    + " missing, truncated or unreadable";
         }
     }
 
@@ -277,12 +305,7 @@ final class BlockFiles implements StoreDisks {
 
     @Override
     public void forget(Path folder) {
-        catalog.lock();
-        try {
-            disks.forget(folder);
-        } finally {
-            catalog.unlock();
-        }
+        disks.forget(folder);
     }
 
     @Override

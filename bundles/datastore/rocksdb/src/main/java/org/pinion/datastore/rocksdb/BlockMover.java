@@ -77,7 +77,7 @@ final class BlockMover {
                 if (!isCurrent(block)) {
                     continue;
                 }
-                Content content = read(block.place());
+                Content content = read(block.key(), block.place());
                 if (content == null) {
                     left.add(block.place());
                 } else {
@@ -93,12 +93,12 @@ final class BlockMover {
     }
 
     /** A corrupt block is copied with its old checksum, so that it stays corrupt but does not hold up its file. */
-    private @Nullable Content read(Place place) throws IOException {
+    private @Nullable Content read(byte[] key, Place place) throws IOException {
         try {
             byte[] bytes = files.readUnchecked(place);
             return files.isLost(place) && Place.checksumOf(bytes) != place.checksum()
                     ? null
-                    : new Content(bytes, place.checksum());
+                    : new Content(key, bytes, place.checksum());
         } catch (BlockFiles.DamagedFileException e) {
             files.investigate(place);
             return null;
@@ -128,7 +128,7 @@ final class BlockMover {
         List<Place> copies = new ArrayList<>();
         try {
             for (Row block : blocks) {
-                copies.addAll(writer.append(List.of(Content.of(block.value())), null));
+                copies.addAll(writer.append(List.of(Content.of(block.key(), block.value())), null));
             }
         } finally {
             switchRows(blocks, copies);
@@ -153,6 +153,10 @@ final class BlockMover {
             } finally {
                 leavingRows.unlockWrite(stamp);
             }
+        }
+        if (!copies.isEmpty()) {
+            // After a power loss the copies would otherwise be held as recovered blocks.
+            rows.sync();
         }
     }
 

@@ -28,7 +28,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.WriteBatch.Change;
 
-/** Decides whether the blocks of a batch go to a segment or to RocksDB, and writes the batch. Called under the catalogue's lock. */
+/** Decides whether the blocks of a batch go to a segment or to RocksDB, and writes the batch. Thread-safe. */
 final class BlockWrites {
     /** On average in a batch. For smaller blocks the system calls cost more than RocksDB does. */
     private static final int MIN_APPENDED_BYTES = 16 << 10;
@@ -68,14 +68,16 @@ final class BlockWrites {
         if (durability == Durability.UNLOGGED
                 && puts.size() == batch.changes().size()
                 && (disks.usesDataDisks() || bytes / puts.size() >= MIN_APPENDED_BYTES)
-                && puts.stream().allMatch(this::isNew)) {
-            appendUnsynced(batch);
+                && puts.stream().allMatch(this::isNew)
+                && appendUnsynced(batch)) {
             return false;
         }
         if (bytes > 0
                 && disks.usesDataDisks()
                 && usage.backlog() + bytes > Math.min(MAX_BACKLOG_BYTES, rows.availableBytes() / 4)) {
-            return appendSynced(batch, puts, durability);
+            synchronized (writer) {
+                return appendSynced(batch, puts, durability);
+            }
         }
         boolean madeGarbage = commit(batch, Collections.emptyIterator(), durability);
         usage.addRowBytes(bytes);
@@ -91,15 +93,22 @@ final class BlockWrites {
         }
     }
 
-    private void appendUnsynced(WriteBatch blocks) throws IOException {
+    /** Returns false if somebody else has written one of the blocks meanwhile. */
+    private boolean appendUnsynced(WriteBatch blocks) throws IOException {
         if (!disks.usesDataDisks()) {
             // This frees the space of write-ahead logs before it refuses.
             rows.requireRoom(blocks);
         }
-        Iterator<Place> places = append(blocks.changes()).iterator();
-        try (IndexEdit edit = new IndexEdit(files.catalog(), Purpose.RECORDS)) {
-            blocks.changes().forEach(put -> edit.place(put.key(), places.next()));
-            edit.commit(Durability.LATER);
+        synchronized (writer) {
+            Iterator<Place> places = append(blocks.changes()).iterator();
+            try (IndexEdit edit = new IndexEdit(files.catalog(), Purpose.RECORDS)) {
+                if (!blocks.changes().stream().allMatch(this::isNew)) {
+                    return false;
+                }
+                blocks.changes().forEach(put -> edit.place(put.key(), places.next()));
+                edit.commit(Durability.LATER);
+                return true;
+            }
         }
     }
 
@@ -110,18 +119,20 @@ final class BlockWrites {
         if (!places.stream().allMatch(files::isDurable)) {
             throw new IOException("a disk failed before the blocks were durable");
         }
+        files.catalog().lock();
         long stamp = leavingRows.writeLock();
         try {
             return commit(batch, places.iterator(), durability);
         } finally {
             leavingRows.unlockWrite(stamp);
+            files.catalog().unlock();
         }
     }
 
     private List<Place> append(List<Change> puts) throws IOException {
         return writer.append(
                 puts.stream()
-                        .map(put -> Content.of(Objects.requireNonNull(put.value())))
+                        .map(put -> Content.of(put.key(), Objects.requireNonNull(put.value())))
                         .toList(),
                 null);
     }
@@ -137,6 +148,10 @@ final class BlockWrites {
                 byte[] value = change.value();
                 byte[] end = change.rangeEnd();
                 boolean isBlock = change.space() == Space.BLOCKS;
+                if (isBlock && value == null && end == null && files.recovered().contains(key)) {
+                    continue;
+                }
+
                 madeGarbage |= isBlock && (end == null ? edit.unplace(key) : edit.unplaceRange(key, end));
                 needsLog |= value == null;
                 onlyRemoves &= value == null;

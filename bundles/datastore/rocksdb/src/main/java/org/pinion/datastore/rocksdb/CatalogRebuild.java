@@ -20,6 +20,7 @@ import org.pinion.datastore.rocksdb.PackRows.Placed;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
@@ -37,17 +38,25 @@ final class CatalogRebuild {
         this.rows = rows;
     }
 
-    /** {@code dataDisks} has the folders of the store's disks by their IDs, whose rows may be lost as well. */
-    static void run(Datastore copy, Map<Long, Path> dataDisks) {
-        new CatalogRebuild(copy).run(dataDisks);
+    /**
+     * Rebuilds the rows.
+     *
+     * @param dataDisks the folders of the store's disks by their IDs, whose rows may be lost as well
+     * @param knowsAllBlocks false if places or pins are lost; all blocks then count as recovered, and all segments are read again
+     */
+    static void run(Datastore copy, Map<Long, Path> dataDisks, boolean knowsAllBlocks) {
+        new CatalogRebuild(copy).run(dataDisks, knowsAllBlocks);
     }
 
-    private void run(Map<Long, Path> dataDisks) {
+    private void run(Map<Long, Path> dataDisks, boolean knowsAllBlocks) {
         dataDisks.forEach((id, folder) -> SegmentRows.putDisk(batch, id, folder));
         Map<Long, Segment> segments = new HashMap<>();
         SegmentRows.segments(rows, 0)
-                .forEach(segment ->
-                        segments.put(segment.number(), segment.withLive(0).withState(Segment.State.UNINDEXED)));
+                .forEach(segment -> segments.put(
+                        segment.number(),
+                        (knowsAllBlocks ? segment : segment.withIndexed(0).withSetAside(0))
+                                .withLive(0)
+                                .withState(Segment.State.SEALED)));
         long last = SegmentRows.lastNumber(rows);
         SegmentRows.deleteAllMembers(batch);
         try (Cursor<Placed> places = PackRows.places(rows, new byte[0], null)) {
@@ -62,11 +71,20 @@ final class CatalogRebuild {
             }
         }
         segments.values().forEach(segment -> SegmentRows.put(nextBatch(), segment));
+        if (!knowsAllBlocks) {
+            protectAllBlocks();
+        }
         if (last > 0) {
             SegmentRows.putLastNumber(batch, last);
         }
         rows.write(batch, Durability.UNLOGGED);
         rows.sync();
+    }
+
+    private void protectAllBlocks() {
+        PackRows.places(rows, new byte[0], null).forEach(block -> RecoveredRows.put(nextBatch(), block.key()));
+        rows.scan(Space.BLOCKS, new byte[0], null).forEach(block -> RecoveredRows.put(nextBatch(), block.key()));
+        RecoveredRows.forgetCount(batch);
     }
 
     /** The recorded durable length may be outdated, so each block is kept and its checksum decides. */

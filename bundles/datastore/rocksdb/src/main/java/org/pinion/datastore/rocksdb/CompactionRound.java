@@ -14,9 +14,6 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,13 +25,12 @@ import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Empties the segments that are worth it or whose disk is drained, the emptiest first. It reads only their own rows. A segment
+ * Empties the segments that are worth it, have format 4 or are on a draining disk, the emptiest first. It reads only their own rows. A segment
  * is emptied from its end and truncated after each step, so a few free megabytes are enough to compact any amount. Steps run
  * under the mover's lock.
  */
@@ -53,6 +49,7 @@ final class CompactionRound {
 
     private boolean blocksRemain;
     private boolean needsRetry;
+    private boolean metUnindexed;
     private @Nullable String failure;
 
     /** A {@code requested} round follows a garbage collection: it frees all that it can, and leaves drains to the background. */
@@ -73,6 +70,11 @@ final class CompactionRound {
     /** Whether another round may get further although no block and no disk has changed. */
     boolean needsRetry() {
         return needsRetry;
+    }
+
+    /** Whether a segment was left alone because it needs a {@link SegmentCheck}. */
+    boolean metUnindexed() {
+        return metUnindexed;
     }
 
     /** Moves some megabytes; returns false when the round is over. */
@@ -131,20 +133,26 @@ final class CompactionRound {
                 .filter(BlockDisk::isActive)
                 .mapToLong(disk -> catalog.totals(disk.id()).garbage())
                 .sum();
-        boolean tight = requested && files.usage().available() < garbage;
+        long available = files.usage().available();
+        boolean tight = requested && available < garbage;
         Set<Long> crowded = requested ? Set.of() : files.usage().crowded();
         return segment -> {
             BlockDisk disk = files.diskSet().get(segment.disk());
+            if (segment.state() == Segment.State.DRAINED) {
+                return disk == null || disk.isWritable();
+            }
             if (disk == null || disk.isLeaving()) {
                 return segment.live() == 0 || (!requested && files.isReadable(segment));
             }
-            if (!disk.isWritable() || (segment.state() == Segment.State.UNINDEXED && !requested)) {
+            if (!disk.isWritable() || segment.setAside() > 0) {
                 return false;
             }
             return segment.live() == 0
                     || segment.garbage() > (tight ? 0 : segment.live() / 3)
                     || hasLostBlocks(segment)
-                    || crowded.contains(disk.id());
+                    || crowded.contains(disk.id())
+                    || (needsDescriptions(segment)
+                            && available > 2 * Math.min(segment.live(), BlockMover.stepBytes(disk)));
         };
     }
 
@@ -153,37 +161,75 @@ final class CompactionRound {
         return segment.durable() < segment.length() && files.damagedSegments().contains(segment.number());
     }
 
+    private boolean needsDescriptions(Segment segment) {
+        return !requested && !segment.isDescribed();
+    }
+
     private void shorten(Segment segment) throws IOException {
+        files.diskSet().probe(segment.disk());
         BlockDisk disk = files.diskSet().get(segment.disk());
-        long cut = disk == null || segment.live() == 0
-                ? 0
-                : Math.max(0, Math.min(position, segment.length()) - BlockMover.stepBytes(disk));
-        boolean truncates = disk != null
-                && disk.isWritable()
-                && !PackFiles.mayBeLinked(disk.files().segment(current));
+        if (disk != null && !isIndexed(segment, disk)) {
+            current = 0;
+            return;
+        }
+
+        boolean truncates = disk != null && disk.isWritable() && !disk.io().mayBeLinked(current);
         boolean leaves =
                 disk == null || disk.isLeaving() || files.usage().crowded().contains(disk.id());
-        moveBehind(cut, truncates && !blocksRemain && !leaves ? disk : null);
+        boolean onlyConverts = !leaves
+                && segment.live() > 0
+                && segment.garbage() <= (needsDescriptions(segment) ? segment.live() / 3 : 0)
+                && !hasLostBlocks(segment);
+        if (onlyConverts && !(truncates && needsDescriptions(segment))) {
+            // Nothing is left to gain. The conversion of a file that has another name would take its space twice.
+            current = 0;
+            return;
+        }
+
+        long cut = disk == null ? 0 : nextCut(segment, disk);
+        moveBehind(cut, truncates && !blocksRemain && !leaves && !onlyConverts ? disk : null);
         // The members alone permit a deletion: they are written atomically with the places.
-        blocksRemain |= !SegmentRows.members(rows, current, cut, cut == 0 ? Long.MAX_VALUE : position)
+        blocksRemain |= !SegmentRows.members(rows, current, cut, cut == 0 ? Long.MAX_VALUE : segment.length())
                 .take(1)
                 .isEmpty();
         position = cut;
         if (files.damagedSegments().contains(current)) {
             files.examine(current);
         }
-        if (!blocksRemain && (cut == 0 || truncates)) {
-            release(disk, cut);
+
+        if (disk != null && segment.setAside() > 0) {
+            failure = disk.files().segment(current) + " has bytes that are set aside; it stays until they are released";
+        } else if (!blocksRemain && (cut == 0 || truncates)) {
+            release(segment, disk, cut);
         } else if (blocksRemain && disk != null && disk.isLeaving()) {
             failure =
                     disk.files().segment(current) + " has blocks that cannot be read; it stays until they are repaired";
         }
-        Segment rest = catalog.get(current);
-        if (cut == 0
-                || rest == null
-                || !files.isReadable(rest)
-                || (!leaves && rest.garbage() <= 0 && !hasLostBlocks(rest))) {
+
+        if (cut == 0 || !files.isReadable(segment)) {
             current = 0;
+        }
+    }
+
+    private long nextCut(Segment segment, BlockDisk disk) {
+        long cut = Math.min(position, segment.length()) - BlockMover.stepBytes(disk);
+        return segment.live() == 0 || cut <= segment.headerBytes() ? 0 : cut;
+    }
+
+    /** Whether the index has accounted for all that the file has now, or had when its disk failed. */
+    private boolean isIndexed(Segment segment, BlockDisk disk) {
+        if (!disk.isReadable()) {
+            return segment.indexed() >= segment.length();
+        }
+
+        try {
+            boolean indexed = SegmentFile.read(segment, disk).isIndexed();
+            metUnindexed |= !indexed;
+            return indexed;
+        } catch (IOException e) {
+            failure = e.getMessage();
+            needsRetry = true;
+            return false;
         }
     }
 
@@ -206,7 +252,7 @@ final class CompactionRound {
         mover.move(blocks, reserve);
     }
 
-    /** No place ever points into a sealed segment again once it has left it. */
+    /** Only a recovery, which needs the mover's lock too, puts a place into a sealed segment. */
     private void removeStale(Member member) {
         try (IndexEdit edit = new IndexEdit(catalog, Purpose.MAKING_ROOM)) {
             if (rows.contains(Space.META, member.row())) {
@@ -217,38 +263,34 @@ final class CompactionRound {
     }
 
     /** A crash before the entry follows the file does no harm, because no block is in the missing bytes. */
-    private void release(@Nullable BlockDisk disk, long cut) throws IOException {
+    private void release(Segment segment, @Nullable BlockDisk disk, long cut) throws IOException {
         if (!mover.mayDelete()) {
             needsRetry = true;
             return;
         }
-        if (disk != null && disk.isWritable()) {
-            shrink(disk, cut);
+        if (disk != null && !disk.isWritable()) {
+            catalog.update(current, entry -> entry.withState(Segment.State.DRAINED));
+            return;
+        }
+
+        if (disk != null) {
+            shrink(segment, cut);
         }
         if (cut == 0) {
             catalog.remove(current);
         } else {
-            catalog.update(current, entry -> entry.withLength(cut).withDurable(Math.min(cut, entry.durable())));
+            catalog.update(current, entry -> entry.resized(cut));
         }
     }
 
-    private void shrink(BlockDisk disk, long cut) throws IOException {
-        // Since the last probe the disk of another store may have been mounted in this place.
-        files.diskSet().probe(disk.id());
-        BlockDisk probed = files.diskSet().get(disk.id());
-        if (probed == null || !probed.isWritable()) {
-            throw new IOException("the disk " + disk.folder() + " has failed");
+    private void shrink(Segment segment, long cut) throws IOException {
+        BlockDisk disk = files.diskSet().requireWritable(segment.disk());
+        if (!isIndexed(segment, disk)) {
+            throw new IOException(disk.files().segment(current) + " has changed or failed during its compaction");
         }
-        Path path = probed.files().segment(current);
+
         try {
-            if (cut == 0 && Files.deleteIfExists(path)) {
-                DurableFiles.syncParent(path);
-            } else if (path.toFile().length() > cut) {
-                try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-                    file.setLength(cut);
-                    file.getFD().sync();
-                }
-            }
+            disk.io().shrink(current, cut);
         } catch (IOException e) {
             files.diskSet().writeFailed(disk.id(), e);
             throw e;

@@ -17,8 +17,12 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.datastore.rocksdb.FileLayer.Access;
 import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.SyncMark;
 
@@ -31,7 +35,34 @@ final class DamagedLogs {
 
     private static final String PREFIX = "damaged-log-";
 
-    private DamagedLogs() {}
+    private final DiskSet disks;
+    /** The size in bytes of each folder that was kept. */
+    private final Map<Path, Long> kept = new ConcurrentSkipListMap<>();
+
+    /** Measures the copies in an open store, and their folders on the disks that can be read. */
+    DamagedLogs(DiskSet disks) {
+        this.disks = disks;
+        for (BlockDisk disk : disks.all()) {
+            try {
+                measure(disk, disk.folder());
+                measure(disk, disk.files().folder());
+            } catch (IOException e) {
+                // The disk is reported as failed.
+            }
+        }
+    }
+
+    private void measure(BlockDisk disk, Path parent) throws IOException {
+        for (Path copy : disk.io().call(Access.READ, parent, () -> StoreFolder.list(parent, PREFIX + "[-\\d]+"))) {
+            kept.put(copy, disk.io().call(Access.READ, copy, () -> {
+                try (Stream<Path> files = Files.walk(copy)) {
+                    return files.filter(Files::isRegularFile)
+                            .mapToLong(file -> file.toFile().length())
+                            .sum();
+                }
+            }));
+        }
+    }
 
     /** Makes a copy, and lets the store open without the lost writes. */
     static Path preserve(Path folder, Settings settings) throws IOException {
@@ -55,18 +86,31 @@ final class DamagedLogs {
         return copy;
     }
 
-    static List<Path> list(Path folder) throws IOException {
-        return StoreFolder.list(folder, PREFIX + "\\d+");
+    /** Forgets the folders that the operator has deleted. It may wait for the timeout of a data disk. */
+    void refresh() {
+        for (BlockDisk disk : disks.all()) {
+            kept.keySet().removeIf(copy -> copy.startsWith(disk.folder()) && disk.isReadable() && isGone(disk, copy));
+        }
     }
 
-    /** One line for people about those copies that still exist; null if none does. */
-    static @Nullable String describe(List<Path> copies) {
-        return copies.stream()
-                .filter(Files::exists)
-                .findFirst()
-                .map(copy -> "the datastore's write-ahead log was corrupt, and the writes behind the damage are lost"
-                        + " here; other peers supply what they have, so repeat the last pins and adds that only this"
-                        + " peer had, then delete the copy of the damaged store, " + copy)
-                .orElse(null);
+    private static boolean isGone(BlockDisk disk, Path copy) {
+        try {
+            return disk.io().call(Access.READ, copy, () -> Files.notExists(copy));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** One line for people about the folders; null if there are none. Never blocks. */
+    @Nullable
+    String describe() {
+        if (kept.isEmpty()) {
+            return null;
+        }
+
+        return "the datastore's write-ahead log was corrupt, and the writes behind the damage are lost here. Repeat the last pins and adds that only this peer had, then delete "
+                + kept.entrySet().stream()
+                        .map(copy -> copy.getKey() + " (" + copy.getValue() + " bytes)")
+                        .collect(Collectors.joining(", "));
     }
 }

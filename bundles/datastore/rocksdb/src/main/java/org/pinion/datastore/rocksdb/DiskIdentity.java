@@ -63,13 +63,13 @@ record DiskIdentity(long id, String store) {
         }
     }
 
-    /** The configured disks that can be read and name a store, by their IDs. It needs no row of that store. */
+    /** The configured disks that can be read and belong to no other store, by their IDs. It needs no row of the store. */
     static Map<Long, Path> disksOf(Path store, Settings settings) {
         Map<Long, Path> disks = new HashMap<>();
         for (DiskSetting setting : settings.disks()) {
             try {
                 DiskIdentity identity = read(setting.folder());
-                if (identity != null && identity.names(DiskSet.normalized(store))) {
+                if (identity != null && !identity.isUsedByOtherThan(DiskSet.normalized(store))) {
                     disks.put(identity.id(), DiskSet.normalized(setting.folder()));
                 }
             } catch (IOException e) {

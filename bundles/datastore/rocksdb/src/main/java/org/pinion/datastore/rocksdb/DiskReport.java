@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.StoreDisks.Disk;
 import org.pinion.spi.datastore.StoreDisks.State;
 import org.pinion.spi.exec.Executors;
@@ -35,11 +36,13 @@ final class DiskReport {
     private final LastingProblem failed;
     private final LastingProblem missing;
     private final LastingProblem stalled;
+    private final LastingProblem recovered;
 
     DiskReport(PackingStore store, Executors executors) {
         this.store = store;
         failed = new LastingProblem("disk-failed", Duration.ZERO, executors);
         missing = new LastingProblem("disk-files-missing", Duration.ZERO, executors);
+        recovered = new LastingProblem("disk-blocks-recovered", Duration.ZERO, executors);
         stalled = new LastingProblem("disk-move-stalled", STALL_GRACE, executors);
     }
 
@@ -65,7 +68,20 @@ final class DiskReport {
                                         + "; put the files back, or wait until their blocks are fetched from other holders and run \"ipfs gc\""));
         all.addAll(stalled.look(
                 move == null ? null : "blocks cannot be moved: " + move + "; see \"ipfs-cluster-ctl disks ls\""));
+        all.addAll(recovered.look(describeRecovered()));
         return all;
+    }
+
+    private @Nullable String describeRecovered() {
+        long blocks = store.recovered().count();
+        long setAside = store.disks().usage().setAsideBytes();
+        if (blocks == 0 && setAside == 0) {
+            return null;
+        }
+
+        return "the disks had data that the index did not know: " + blocks + " blocks are kept without a pin"
+                + (setAside == 0 ? "" : ", and " + setAside + " unidentified bytes are set aside")
+                + ". Restore the missing pins, then give up the rest with \"ipfs-cluster-ctl disks release\"";
     }
 
     List<Figure> figures() {
@@ -93,8 +109,8 @@ final class DiskReport {
         }
         all.add(Figure.gauge(
                 "pinion_datastore_unconverted_bytes",
-                "Bytes in packs of an earlier format that have yet to be converted",
-                store.unconvertedBytes()));
+                "Bytes in packs and segments of an earlier format that have yet to be converted",
+                store.unconvertedBytes() + store.disks().catalog().sum(SegmentCatalog.Totals::undescribed)));
         return all;
     }
 }

@@ -14,15 +14,19 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.BlockDisk.Health;
 import org.pinion.datastore.rocksdb.BlockDisk.Role;
@@ -39,38 +43,51 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Matches the configured folders, the disks that the store knows and the identity files that it finds. Thread-safe; queries
- * never wait for a probe. A caller that needs the catalogue's lock takes it first.
+ * never wait for a probe, and no disk is accessed under this object's monitor, which is taken after the catalogue's lock.
  */
 final class DiskSet {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
-    /** The system may serve the identity file of a dead disk from its cache, so failing reads count as well. */
-    private static final int MAX_READ_ERRORS = 8;
 
     private final SegmentCatalog catalog;
     private final Path store;
-    private final FreeSpace homeSpace;
-    private final Object homeFileSystem;
+    private final Function<Path, FileLayer> layers;
     private final Object indexFileSystem;
     private final Map<Long, Path> known;
     private final Map<Long, BlockDisk> disks = new ConcurrentHashMap<>();
-    private final Map<Long, Integer> readErrors = new ConcurrentHashMap<>();
+    private final Map<Path, DiskProbe> probes = new ConcurrentHashMap<>();
+    private final Set<Long> beingWatched = ConcurrentHashMap.newKeySet();
+    /** Held while disks are added or forgotten, which no reader or writer waits for. It is taken first. */
+    private final Object membership = new Object();
+
     private final AtomicLong faults = new AtomicLong();
     private final AtomicLong changes = new AtomicLong();
     private volatile Map<Path, DiskSetting> settings = Map.of();
     private volatile Map<DiskSetting, String> rejected = Map.of();
     private volatile boolean usesDataDisks;
-    private boolean closed;
+    private volatile boolean closed;
 
-    DiskSet(SegmentCatalog catalog, List<DiskSetting> configured) throws IOException {
+    DiskSet(SegmentCatalog catalog, List<DiskSetting> configured, Function<Path, FileLayer> layers) throws IOException {
+        this.layers = layers;
         this.catalog = catalog;
         store = normalized(catalog.rows().folder());
         PackFiles files = new PackFiles(store);
-        homeSpace = files.isApartFrom(store)
+        FreeSpace homeSpace = files.isApartFrom(store)
                 ? new FreeSpace(files.folder())
                 : catalog.rows().freeSpace();
-        homeFileSystem = PackFiles.fileSystemOf(homeSpace.folder());
+        disks.put(
+                BlockDisk.HOME,
+                new BlockDisk(
+                        BlockDisk.HOME,
+                        store,
+                        new DiskIo(store, FileLayer.DIRECT),
+                        Role.STORING,
+                        0,
+                        homeSpace,
+                        PackFiles.fileSystemOf(homeSpace.folder()),
+                        Health.GOOD,
+                        ""));
         indexFileSystem = PackFiles.fileSystemOf(store);
-        known = SegmentRows.disks(catalog.rows());
+        known = new ConcurrentHashMap<>(SegmentRows.disks(catalog.rows()));
         apply(configured);
         if (lacksSegments()) {
             faults.incrementAndGet();
@@ -145,25 +162,39 @@ final class DiskSet {
         return changes.get();
     }
 
-    /** Applies all settings, or none if a new folder cannot be used. Called under the catalogue's lock. */
-    synchronized void configure(List<DiskSetting> configured) {
-        for (DiskSetting setting : configured) {
-            Path folder = folderOf(setting);
-            if (folder.equals(store) || settings.containsKey(folder) || known.containsValue(folder)) {
-                continue;
-            }
+    /** Applies all settings, or none if a new folder cannot be used. */
+    void configure(List<DiskSetting> configured) {
+        synchronized (membership) {
             try {
-                DiskIdentity identity = DiskIdentity.read(folder);
-                BlockDisk same = identity == null ? null : disks.get(identity.id());
-                if (identity == null || !isOurs(identity) || (same != null && isAt(same.id(), same.folder()))) {
-                    requireUnused(folder);
-                }
-            } catch (IOException e) {
-                throw new ClusterException(
-                        ErrorCode.BAD_REQUEST, folder + " cannot be used as a disk: " + e.getMessage(), e);
+                configured.forEach(setting -> requireUsable(folderOf(setting)));
+                apply(configured);
+            } finally {
+                closeProbes(folder -> !settings.containsKey(folder) && !known.containsValue(folder));
             }
         }
-        apply(configured);
+    }
+
+    private void requireUsable(Path folder) {
+        if (folder.equals(store) || settings.containsKey(folder) || known.containsValue(folder)) {
+            return;
+        }
+
+        try {
+            DiskIdentity identity = probeOf(folder).io().identity();
+            if (identity == null || !hasMovedTo(folder, identity)) {
+                requireUnused(folder, identity);
+            }
+        } catch (IOException e) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, folder + " cannot be used as a disk: " + e.getMessage(), e);
+        }
+    }
+
+    private DiskProbe probeOf(Path folder) {
+        if (closed) {
+            throw catalog.rows().gone();
+        }
+        return probes.computeIfAbsent(folder, key -> new DiskProbe(store, key, layers.apply(key)));
     }
 
     private Path folderOf(DiskSetting setting) {
@@ -178,39 +209,109 @@ final class DiskSet {
             byFolder.put(folderOf(setting), setting);
             storing |= !setting.drain() && !folderOf(setting).equals(store);
         }
-        settings = byFolder;
-        usesDataDisks = storing;
-        Role role = storing ? roleOf(store) : Role.STORING;
-        disks.put(
-                BlockDisk.HOME,
-                new BlockDisk(
-                        BlockDisk.HOME, store, role, capacityOf(store), homeSpace, homeFileSystem, Health.GOOD, ""));
-        probe();
+
+        // A new disk is ready before the old ones stop taking blocks.
+        attach(byFolder, folder -> true);
+        known.keySet().forEach(this::probe);
+        catalog.lock();
+        try {
+            switchTo(byFolder, storing);
+        } finally {
+            catalog.unlock();
+        }
         changes.incrementAndGet();
     }
 
-    private Role roleOf(Path folder) {
-        DiskSetting setting = settings.get(folder);
+    private synchronized void switchTo(Map<Path, DiskSetting> byFolder, boolean storing) {
+        settings = byFolder;
+        usesDataDisks = storing;
+        // Writers look for room without a lock, and must find some in between.
+        List<BlockDisk> changed = new ArrayList<>();
+        for (BlockDisk disk : disks.values()) {
+            BlockDisk next = withSettings(disk);
+            changed.add(next.isLeaving() ? changed.size() : 0, next);
+        }
+        changed.forEach(disk -> disks.put(disk.id(), disk));
+    }
+
+    private BlockDisk withSettings(BlockDisk disk) {
+        DiskSetting setting = settings.get(disk.folder());
+        boolean isLastResort = disk.isHome() && !usesDataDisks;
         if (setting == null) {
-            return Role.UNLISTED;
+            return disk.with(isLastResort ? Role.STORING : Role.UNLISTED, 0);
         }
-        return setting.drain() ? Role.DRAINING : Role.STORING;
+        return disk.with(setting.drain() && !isLastResort ? Role.DRAINING : Role.STORING, setting.capacityBytes());
     }
 
-    private long capacityOf(Path folder) {
-        DiskSetting setting = settings.get(folder);
-        return setting == null ? 0 : setting.capacityBytes();
+    /**
+     * Finds the disks that have failed, returned or moved to another configured folder, and initializes new ones.
+     *
+     * @param prober runs the probes side by side, so that the timeouts of several disks do not add up
+     * @param testsWrites whether healthy disks are written to as well, because the system answers the rest from its cache
+     */
+    void watch(Executor prober, boolean testsWrites) {
+        for (long id : known.keySet()) {
+            if (beingWatched.add(id)) {
+                prober.execute(() -> {
+                    try {
+                        probe(id, testsWrites);
+                    } finally {
+                        beingWatched.remove(id);
+                    }
+                });
+            }
+        }
+
+        synchronized (membership) {
+            attach(
+                    settings,
+                    folder -> disks.values().stream()
+                            .noneMatch(disk -> disk.folder().equals(folder) && disk.isReadable()));
+        }
     }
 
-    /** Finds the disks that have vanished, returned or moved to another configured folder, and initializes new ones. */
-    synchronized void probe() {
-        if (closed) {
-            return;
+    /** Probes one data disk. */
+    void probe(long id) {
+        probe(id, false);
+    }
+
+    private void probe(long id, boolean testsWrite) {
+        Path folder = known.get(id);
+        if (folder != null && !closed) {
+            DiskProbe probe = probeOf(folder);
+            synchronized (probe) {
+                publish(probe.examine(id, disks.get(id), testsWrite));
+            }
         }
+    }
+
+    /** Probes a disk before its files are changed, because the disk of another store may have been mounted in its place. */
+    BlockDisk requireWritable(long id) throws IOException {
+        probe(id);
+        BlockDisk disk = disks.get(id);
+        if (disk == null || !disk.isWritable()) {
+            throw new IOException(disk == null ? "the disk was removed" : "the disk " + disk.folder() + " has failed");
+        }
+        return disk;
+    }
+
+    /** Updates the free space of a data disk between its probes. */
+    void measure(long id) {
+        BlockDisk disk = disks.get(id);
+        try {
+            if (disk != null && !disk.isHome() && disk.isWritable()) {
+                disk.io().measure();
+            }
+        } catch (IOException e) {
+            probe(id);
+        }
+    }
+
+    private void attach(Map<Path, DiskSetting> configured, Predicate<Path> isInDoubt) {
         Map<DiskSetting, String> unusable = new LinkedHashMap<>();
-        for (Map.Entry<Path, DiskSetting> setting : settings.entrySet()) {
+        for (Map.Entry<Path, DiskSetting> setting : configured.entrySet()) {
             try {
-                if (!setting.getKey().equals(store)) {
+                if (!setting.getKey().equals(store) && isInDoubt.test(setting.getKey())) {
                     attach(setting.getKey());
                 }
             } catch (IOException | ClusterException e) {
@@ -220,32 +321,18 @@ final class DiskSet {
             }
         }
         rejected = unusable;
-        for (long id : known.keySet()) {
-            probe(id);
-        }
-    }
-
-    /** Probes one data disk. */
-    synchronized void probe(long id) {
-        Path folder = known.get(id);
-        if (folder != null && !closed) {
-            publish(examine(id, folder));
-        }
     }
 
     private void attach(Path folder) throws IOException {
-        DiskIdentity identity = DiskIdentity.read(folder);
-        if (identity != null && isOurs(identity)) {
-            Path before = known.get(identity.id());
-            if (before == null || (!before.equals(folder) && !isAt(identity.id(), before))) {
-                register(identity.id(), folder);
-            }
-        }
-        if (!known.containsValue(folder)) {
-            requireUnused(folder);
-            DiskIdentity created = DiskIdentity.create(store);
-            created.write(folder);
-            register(created.id(), folder);
+        DiskIdentity identity = probeOf(folder).io().identity();
+        if (identity != null && hasMovedTo(folder, identity)) {
+            register(identity.id(), folder);
+        } else if (!known.containsValue(folder)) {
+            requireUnused(folder, identity);
+            // An empty disk keeps its ID, which a copy of the index or of the disk may have.
+            DiskIdentity claimed = identity == null ? DiskIdentity.create(store) : identity;
+            probeOf(folder).claim(claimed);
+            register(claimed.id(), folder);
         }
     }
 
@@ -253,32 +340,30 @@ final class DiskSet {
         return known.containsKey(identity.id()) || catalog.totals(identity.id()).segments() > 0;
     }
 
-    private static boolean isAt(long id, Path folder) {
-        try {
-            DiskIdentity identity = DiskIdentity.read(folder);
-            return identity != null && identity.id() == id;
-        } catch (IOException e) {
-            return false;
-        }
+    private boolean hasMovedTo(Path folder, DiskIdentity identity) {
+        Path before = known.get(identity.id());
+        return isOurs(identity)
+                && (before == null
+                        || (!before.equals(folder) && !probeOf(before).has(identity.id())));
     }
 
-    private void requireUnused(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            throw new IOException("the folder does not exist; mount the disk and create it");
-        }
-        DiskIdentity identity = DiskIdentity.read(folder);
+    private void requireUnused(Path folder, @Nullable DiskIdentity identity) throws IOException {
         if (identity != null && isOurs(identity)) {
             throw new IOException(
                     "it is the same disk as " + known.get(identity.id()) + ", or a copy; use only one of them");
         }
-        if (identity != null && !identity.names(store)) {
-            throw new IOException("it belongs to the datastore in " + identity.store() + "; use an empty folder");
-        }
-        if (Files.exists(folder.resolve("CURRENT")) || !new PackFiles(folder).isEmpty()) {
-            throw new IOException("it has files of another or an earlier datastore; use an empty folder");
-        }
-        if (!Files.isWritable(folder)) {
-            throw new IOException("the folder is not writable; check its owner and how it is mounted");
+        probeOf(folder).requireUnused();
+    }
+
+    /** Takes over disks whose rows were lost, by their IDs. */
+    void adopt(Map<Long, Path> found) {
+        synchronized (membership) {
+            found.forEach((id, folder) -> {
+                if (!known.containsKey(id)) {
+                    register(id, folder);
+                }
+            });
+            attach(settings, folder -> true);
         }
     }
 
@@ -287,71 +372,15 @@ final class DiskSet {
         SegmentRows.putDisk(batch, id, folder);
         catalog.rows().write(batch, Durability.SYNC);
         known.put(id, folder);
+        probe(id);
     }
 
-    private BlockDisk examine(long id, Path folder) {
-        BlockDisk before = disks.get(id);
-        boolean readsFail = readErrors.getOrDefault(id, 0) >= MAX_READ_ERRORS;
-        Object fileSystem = folder;
-        Health health = Health.UNREADABLE;
-        String failure = "";
-        try {
-            DiskIdentity identity = requireIdentity(id, folder);
-            fileSystem = PackFiles.fileSystemOf(folder);
-            health = readsFail ? Health.UNREADABLE : Health.UNWRITABLE;
-            if (readsFail || !identity.names(store) || (before != null && !before.isWritable())) {
-                testWrite(id, folder);
-            }
-            health = Health.GOOD;
-        } catch (IOException e) {
-            if (before != null && RocksFailures.isOutOfFiles(e)) {
-                fileSystem = before.fileSystem();
-                health = before.health();
-                failure = before.failure();
-            } else {
-                failure = health == Health.UNWRITABLE ? unwritable(e) : String.valueOf(e.getMessage());
-            }
+    private synchronized void publish(BlockDisk disk) {
+        if (closed || !disk.folder().equals(known.get(disk.id()))) {
+            return;
         }
-        return new BlockDisk(
-                id, folder, roleOf(folder), capacityOf(folder), new FreeSpace(folder), fileSystem, health, failure);
-    }
 
-    private DiskIdentity requireIdentity(long id, Path folder) throws IOException {
-        DiskIdentity identity = DiskIdentity.read(folder);
-        if (identity == null) {
-            throw new IOException("the file " + DiskIdentity.FILE + " is missing"
-                    + (new PackFiles(folder).isEmpty()
-                            ? ", so the disk is not mounted or was emptied"
-                            : "; if this is the right disk, create the file with the line " + id));
-        }
-        if (identity.id() != id) {
-            throw new IOException("another disk is mounted there");
-        }
-        if (identity.isUsedByOtherThan(store)) {
-            throw new IOException("it belongs to the datastore in " + identity.store()
-                    + "; if that is an obsolete copy of this one, rename it");
-        }
-        return identity;
-    }
-
-    private void testWrite(long id, Path folder) throws IOException {
-        try {
-            new DiskIdentity(id, store.toString()).write(folder);
-        } catch (IOException e) {
-            // A full disk must stay in use, or nothing could be deleted from it.
-            if (!RocksFailures.isDiskFull(e)) {
-                throw e;
-            }
-        }
-        readErrors.remove(id);
-    }
-
-    private static String unwritable(IOException failure) {
-        return "it can be read but not written (" + failure.getMessage() + ")";
-    }
-
-    private void publish(BlockDisk disk) {
-        BlockDisk before = disks.put(disk.id(), disk);
+        BlockDisk before = disks.put(disk.id(), withSettings(disk));
         boolean wasReadable = before == null || before.isReadable();
         // A forgotten disk that returns has no earlier state. The constructor's probe precedes the first change.
         boolean reappeared =
@@ -372,63 +401,85 @@ final class DiskSet {
         }
     }
 
-    /** Takes a data disk out of use until a probe can write to it. */
-    synchronized void writeFailed(long id, IOException failure) {
+    /** Takes a data disk out of use until a probe can write to it, unless it is only full or the fault is the process's. */
+    void writeFailed(long id, IOException failure) {
         probe(id);
         BlockDisk disk = disks.get(id);
-        if (disk != null && !disk.isHome() && disk.isWritable()) {
-            publish(disk.with(Health.UNWRITABLE, unwritable(failure)));
+        if (disk != null
+                && !disk.isHome()
+                && disk.isWritable()
+                && !(failure instanceof OverloadException)
+                && !disk.io().ranOutOfSpace(failure)) {
+            publish(disk.with(Health.UNWRITABLE, DiskProbe.unwritable(failure)));
         }
     }
 
-    void readFailed(long id) {
-        readErrors.merge(id, 1, Integer::sum);
-    }
-
-    void readSucceeded(long id) {
-        readErrors.remove(id);
-    }
-
-    /** Gives up the failed disk in a folder. Its blocks stay unavailable. Called under the catalogue's lock. */
-    synchronized void forget(Path folder) {
-        probe();
-        List<BlockDisk> lost = disks.values().stream()
-                .filter(disk -> disk.folder().equals(normalized(folder)) && !disk.isReadable())
-                .toList();
-        if (lost.isEmpty()) {
-            throw new ClusterException(
-                    ErrorCode.BAD_REQUEST,
-                    folder + " is not a failed disk with unavailable blocks; drain a disk that can still be read");
+    void readEnded(BlockDisk disk, boolean failed) {
+        DiskProbe probe = probes.get(disk.folder());
+        if (probe != null) {
+            probe.readEnded(failed);
         }
-        lost.forEach(this::unregister);
-        probe();
     }
 
-    /** Forgets the disks that have left the settings and have no segment. Called under the catalogue's lock. */
-    synchronized void releaseEmptyDisks() throws IOException {
-        for (BlockDisk disk : disks.values()) {
-            if (!disk.isHome()
-                    && disk.role() == Role.UNLISTED
-                    && catalog.totals(disk.id()).segments() == 0) {
-                unregister(disk);
-                if (disk.isWritable()
-                        && isAt(disk.id(), disk.folder())
-                        && disk.files().isEmpty()) {
-                    Files.delete(disk.folder().resolve(DiskIdentity.FILE));
+    /** Gives up the failed disk in a folder. Its blocks stay unavailable. */
+    void forget(Path folder) {
+        synchronized (membership) {
+            watch(Runnable::run, false);
+            if (unregister(disk -> disk.folder().equals(normalized(folder)) && !disk.isReadable())
+                    .isEmpty()) {
+                throw new ClusterException(
+                        ErrorCode.BAD_REQUEST,
+                        folder + " is not a failed disk with unavailable blocks; drain a disk that can still be read");
+            }
+            // Calls to a dead disk may never return, and must not count against its successor.
+            closeProbes(other -> other.equals(normalized(folder)) && !known.containsValue(other));
+            watch(Runnable::run, false);
+        }
+    }
+
+    /** Forgets the disks that have left the settings and have no segment. */
+    void releaseEmptyDisks() throws IOException {
+        synchronized (membership) {
+            for (BlockDisk disk : unregister(one ->
+                    one.role() == Role.UNLISTED && catalog.totals(one.id()).segments() == 0)) {
+                if (disk.isWritable()) {
+                    probeOf(disk.folder()).disclaim(disk.id());
                 }
             }
+            closeProbes(folder -> !settings.containsKey(folder) && !known.containsValue(folder));
         }
     }
 
-    private void unregister(BlockDisk disk) {
-        catalog.rows().write(new WriteBatch().delete(Space.META, SegmentRows.disk(disk.id())), Durability.SYNC);
-        known.remove(disk.id());
-        disks.remove(disk.id());
-        readErrors.remove(disk.id());
-        changes.incrementAndGet();
+    private List<BlockDisk> unregister(Predicate<BlockDisk> condition) {
+        catalog.lock();
+        try {
+            List<BlockDisk> chosen = disks.values().stream()
+                    .filter(disk -> !disk.isHome() && condition.test(disk))
+                    .toList();
+            for (BlockDisk disk : chosen) {
+                catalog.rows().write(new WriteBatch().delete(Space.META, SegmentRows.disk(disk.id())), Durability.SYNC);
+                synchronized (this) {
+                    known.remove(disk.id());
+                    disks.remove(disk.id());
+                }
+                changes.incrementAndGet();
+            }
+            return chosen;
+        } finally {
+            catalog.unlock();
+        }
     }
 
-    synchronized void close() {
+    private void closeProbes(Predicate<Path> condition) {
+        probes.forEach((folder, probe) -> {
+            if (condition.test(folder) && probes.remove(folder, probe)) {
+                probe.io().close();
+            }
+        });
+    }
+
+    void close() {
         closed = true;
+        closeProbes(folder -> true);
     }
 }

@@ -40,6 +40,7 @@ final class DiskUsage {
     private volatile long rowBytesMoved;
     private volatile boolean hasOldRows = true;
     private volatile long packBytes;
+    private volatile long unknownPackBytes;
 
     DiskUsage(SegmentCatalog catalog, DiskSet disks) {
         this.catalog = catalog;
@@ -53,6 +54,15 @@ final class DiskUsage {
 
     void setPackBytes(long bytes) {
         packBytes = bytes;
+    }
+
+    /** The bytes in segments and packs that stay because the index cannot account for them. */
+    long setAsideBytes() {
+        return catalog.sum(SegmentCatalog.Totals::setAside) + unknownPackBytes;
+    }
+
+    void setUnknownPackBytes(long bytes) {
+        unknownPackBytes = bytes;
     }
 
     /** The bytes of the blocks that were written to RocksDB since the opening. */
@@ -115,9 +125,7 @@ final class DiskUsage {
                 .filter(other -> other.isActive() && !disks.isBesideIndex(other))
                 .mapToLong(BlockDisk::size)
                 .sum();
-        return others == 0
-                ? 0
-                : Math.min(disk.folder().toFile().getTotalSpace() / 16, Math.max(MIN_HEADROOM_BYTES, others / 100));
+        return others == 0 ? 0 : Math.min(disk.fileSystemBytes() / 16, Math.max(MIN_HEADROOM_BYTES, others / 100));
     }
 
     /** The IDs of the disks whose segments should move because the index needs their space, and another disk has room. */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a store's {@link StoreMaintenance}. It pauses after each step for as long as the step took, which leaves half of the
- * disks' time to users. A store with nothing to do and no data disk has no timer and no thread.
+ * disks' time to users. A store without segments and data disks has no timer and no thread.
  */
 final class MaintenanceScheduler implements PackingStore.Scheduler, AutoCloseable {
     static final Duration TICK = Duration.ofSeconds(5);
@@ -36,6 +36,7 @@ final class MaintenanceScheduler implements PackingStore.Scheduler, AutoCloseabl
     private final Executors executors;
     private final Lane timers;
     private final Workers workers;
+    private final Workers probers;
     private final AtomicBoolean ticking = new AtomicBoolean();
     private final AtomicBoolean working = new AtomicBoolean();
 
@@ -44,6 +45,7 @@ final class MaintenanceScheduler implements PackingStore.Scheduler, AutoCloseabl
         this.executors = executors;
         timers = executors.lane("datastore.rocksdb.timers", 4);
         workers = executors.workers("datastore.rocksdb.maintenance", 2, 4);
+        probers = executors.workers("datastore.rocksdb.probes", 64, 1024);
         store.maintainWith(this);
     }
 
@@ -68,7 +70,7 @@ final class MaintenanceScheduler implements PackingStore.Scheduler, AutoCloseabl
 
     private void tick() {
         try {
-            store.maintenance().tick();
+            store.maintenance().tick(probers);
         } finally {
             ticking.set(false);
             startWork();
@@ -117,5 +119,6 @@ final class MaintenanceScheduler implements PackingStore.Scheduler, AutoCloseabl
     public void close() {
         timers.close();
         workers.close();
+        probers.close();
     }
 }

@@ -15,16 +15,22 @@ package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.pinion.datastore.rocksdb.FileLayer.Access;
+import org.pinion.datastore.rocksdb.SegmentFormat.Description;
+import org.pinion.datastore.rocksdb.SegmentFormat.Header;
+import org.pinion.datastore.rocksdb.SegmentWriter.Content;
 
 /**
- * The file of a segment that is being appended to. It uses no channel, which an interrupted caller would close, and holds a
- * descriptor only while it has unsynced bytes, so that an idle disk can be unmounted. One thread at a time.
+ * The file of a segment that is being appended to. It holds a descriptor only while it has unsynced bytes, so that an idle disk can be
+ * unmounted. One thread at a time.
  */
 final class OpenSegment {
     /** The disk starts on this much while the next bytes are appended. */
@@ -32,8 +38,8 @@ final class OpenSegment {
     /** Bounds what a sync has to wait for. */
     private static final long MAX_UNFLUSHED_BYTES = 80L << 20;
 
-    private final long number;
-    private final BlockDisk disk;
+    private final Segment entry;
+    private final DiskIo io;
     private final Path path;
     private final long maxBytes;
     private final Executor flusher;
@@ -43,53 +49,81 @@ final class OpenSegment {
     private volatile long flushed;
     private volatile @Nullable IOException lost;
 
-    /** The file exists and is empty. Nothing depends on whether {@code flusher} runs its tasks. */
-    OpenSegment(long number, BlockDisk disk, Executor flusher) {
-        this.number = number;
-        this.disk = disk;
+    /** Nothing depends on whether {@code flusher} runs its tasks. */
+    OpenSegment(Segment entry, BlockDisk disk, Executor flusher) {
+        this.entry = entry;
         this.flusher = flusher;
-        path = disk.files().segment(number);
+        io = disk.io();
+        path = disk.files().segment(entry.number());
         maxBytes = disk.segmentBytes();
     }
 
     long number() {
-        return number;
+        return entry.number();
     }
 
     long disk() {
-        return disk.id();
+        return entry.disk();
     }
 
+    /** 0 until the file is created. */
     long length() {
         return length;
     }
 
-    boolean takesMore() {
-        return length < maxBytes && lost == null && (file != null || isInPlace());
+    void create() throws IOException {
+        io.create(number(), new Header(entry.generation(), SegmentFormat.HEADER_BYTES));
+        length = SegmentFormat.HEADER_BYTES;
+    }
+
+    boolean takesMore() throws OverloadException {
+        return length > 0 && length < maxBytes && lost == null && (file != null || isInPlace());
     }
 
     /** Whether the path still leads to all bytes. An fsync also succeeds for a deleted file or a detached mount. */
-    boolean isInPlace() {
-        return Files.exists(path) && path.toFile().length() >= length;
+    boolean isInPlace() throws OverloadException {
+        try {
+            Header header = io.header(number());
+            return header != null && header.generation() == entry.generation() && io.size(number()) >= length;
+        } catch (OverloadException e) {
+            throw e;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
-    Place append(byte[] block, int checksum) throws IOException {
-        RandomAccessFile out = file;
-        if (out == null) {
-            out = new RandomAccessFile(path.toFile(), "rw");
-            file = out;
+    List<Place> append(List<Content> blocks) throws IOException {
+        List<Place> places = new ArrayList<>();
+        List<byte[]> parts = new ArrayList<>();
+        long end = length;
+        for (Content block : blocks) {
+            Description description = new Description(block.key(), block.bytes().length, block.checksum());
+            Collections.addAll(parts, description.encode(end), block.bytes());
+            places.add(description.placeAt(number(), end));
+            end += block.storedBytes();
         }
-        // A write that failed may have left a part.
-        out.seek(length);
-        out.write(block.length == 0 ? new byte[1] : block);
-        Place place = Place.inSegment(number, block.length == 0 ? length + 1 : length, block.length, checksum);
-        length = place.end();
+        write(length, parts);
+        length = end;
+
         if (length - flushed >= MAX_UNFLUSHED_BYTES) {
             flushIfBehind(MAX_UNFLUSHED_BYTES);
         } else if (length - flushed >= FLUSH_BYTES && flushing.compareAndSet(false, true)) {
             flushInBackground();
         }
-        return place;
+        return places;
+    }
+
+    private void write(long offset, List<byte[]> parts) throws IOException {
+        RandomAccessFile open = file;
+        RandomAccessFile out =
+                open != null ? open : io.call(Access.WRITE, path, () -> new RandomAccessFile(path.toFile(), "rw"));
+        file = out;
+        io.run(Access.WRITE, path, () -> {
+            out.seek(offset);
+            for (byte[] part : parts) {
+                out.write(part);
+            }
+        });
     }
 
     private void flushInBackground() {
@@ -108,7 +142,7 @@ final class OpenSegment {
         long written = length;
         if (out != null && written - flushed >= bytes) {
             try {
-                out.getFD().sync();
+                io.run(Access.SYNC, path, () -> out.getFD().sync());
                 flushed = written;
             } catch (IOException e) {
                 lost = e;
@@ -116,17 +150,34 @@ final class OpenSegment {
         }
     }
 
-    /** Makes all bytes durable and releases the descriptor. A failure stays, because the system reports lost pages only once. */
+    /** Commits all bytes durably and releases the descriptor. A failure stays, because the system reports lost pages only once. */
     synchronized void sync() throws IOException {
-        try (RandomAccessFile out = file) {
-            if (out != null) {
-                flushIfBehind(1);
-                file = null;
+        try {
+            if (file != null && lost == null) {
+                write(0, List.of(new Header(entry.generation(), length).encode()));
+                flushIfBehind(0);
             }
+        } catch (IOException e) {
+            lost = e;
         }
+        release();
+
         IOException failure = lost;
         if (failure != null) {
             throw new IOException(path + " did not reach the disk: " + failure.getMessage(), failure);
+        }
+    }
+
+    /** Releases the descriptor without an fsync. */
+    synchronized void release() {
+        RandomAccessFile out = file;
+        file = null;
+        try {
+            if (out != null) {
+                io.release(out);
+            }
+        } catch (IOException e) {
+            lost = e;
         }
     }
 }

@@ -89,10 +89,10 @@ final class PackConversion {
     /**
      * Begins again if packs are left. The first scan ends by deleting those without blocks.
      *
-     * @param requested whether a garbage collection asks, which also deletes packs that the index has never known
+     * @param discardsUnknown whether an operator has given up the packs that the index has never known
      */
-    void restart(boolean requested) {
-        deletesUnknownPacks = requested || files.diskSet().home().isLeaving();
+    void restart(boolean discardsUnknown) {
+        deletesUnknownPacks = discardsUnknown;
         packsRemain = false;
         used.clear();
         beginScan(0);
@@ -228,6 +228,7 @@ final class PackConversion {
     private boolean deleteUnused() throws IOException {
         files.retainPacks(used);
         AtomicLong bytes = new AtomicLong();
+        AtomicLong unknown = new AtomicLong();
         boolean complete = mover.mayDelete()
                 && packs.visitPacks(pack -> {
                     boolean isUsed = used.get(Math.toIntExact(pack));
@@ -235,11 +236,14 @@ final class PackConversion {
                         Files.delete(packs.pack(pack));
                     } else {
                         packsRemain |= !isUsed;
-                        bytes.addAndGet(packs.pack(pack).toFile().length());
+                        long size = packs.pack(pack).toFile().length();
+                        bytes.addAndGet(size);
+                        unknown.addAndGet(isUsed ? 0 : size);
                     }
                     return !cancelled;
                 });
         files.usage().setPackBytes(Math.max(1, bytes.get()));
+        files.usage().setUnknownPackBytes(unknown.get());
         return complete;
     }
 

@@ -64,21 +64,21 @@ final class PackFiles {
         return subfolderOf(number).resolve(number + ".seg");
     }
 
-    private Path subfolderOf(long segment) {
+    Path subfolderOf(long segment) {
         String name = Long.toString(segment / SEGMENTS_PER_SUBFOLDER);
         return folder.resolve("0".repeat(Math.max(0, 3 - name.length())) + name);
     }
 
-    /** Creates an empty segment durably. It fails without {@link #folder}, as on a bare mount point. */
-    void createSegment(long number) throws IOException {
-        Path subfolder = subfolderOf(number);
-        if (!Files.isDirectory(subfolder)) {
-            Files.createDirectory(subfolder);
-        }
-        Files.createFile(segment(number));
-        StoreFolder.sync(subfolder);
-        // A killed process may have created the subfolder without this fsync.
-        StoreFolder.sync(folder);
+    List<Path> subfolders() throws IOException {
+        List<Path> subfolders = new ArrayList<>();
+        visit(folder, SUBFOLDER, name -> subfolders.add(subfolderOf(name * SEGMENTS_PER_SUBFOLDER)));
+        return subfolders;
+    }
+
+    static List<Long> segmentsIn(Path subfolder) throws IOException {
+        List<Long> numbers = new ArrayList<>();
+        visit(subfolder, SEGMENT, numbers::add);
+        return numbers;
     }
 
     /** Returns false if the visitor stopped. */

@@ -26,6 +26,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.WriteBatch;
@@ -40,9 +41,9 @@ import org.slf4j.LoggerFactory;
  * copies a value four times and computes its checksum in software on one thread, which would limit every large fetch. A block is
  * either a row of {@code BLOCKS} or has a {@link Place}. Thread-safe.
  */
-final class PackingStore extends ForwardingDatastore implements OpenDatastore {
+final class PackingStore extends ForwardingDatastore implements OpenDatastore, RecoveredBlocks.Source {
     /** The format of a store from its first segment on. */
-    static final int FORMAT = 4;
+    static final int FORMAT = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
     /** Without data disks, the size of RocksDB's blob files is looked at after this many new bytes. */
@@ -60,7 +61,6 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
 
     private volatile @Nullable StoreMaintenance maintenance;
     private volatile @Nullable Scheduler scheduler;
-    private volatile @Nullable String syncFailure;
     private boolean closed;
 
     /** Runs the {@link StoreMaintenance}. Its methods never block. */
@@ -72,14 +72,14 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         void now();
     }
 
-    private PackingStore(RocksStore rows, FolderClaim claim, Settings settings, Executor flusher) throws IOException {
+    private PackingStore(RocksStore rows, FolderClaim claim, Settings settings, StoreIo io) throws IOException {
         super(rows);
         this.rows = rows;
         this.claim = claim;
         catalog = new SegmentCatalog(rows);
-        disks = new DiskSet(catalog, settings.disks());
-        files = new BlockFiles(catalog, disks);
-        writer = new SegmentWriter(files, flusher);
+        disks = new DiskSet(catalog, settings.disks(), io.dataDisks());
+        files = new BlockFiles(catalog, disks, new RecoveredRows(catalog, this::discardSetAside));
+        writer = new SegmentWriter(files, io.flusher());
         writes = new BlockWrites(files, writer, leavingRows);
         CrashRecovery.run(files);
         if (PackRows.lastNumber(rows) > 0 || disks.home().files().hasPacks()) {
@@ -94,7 +94,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
      * @throws ClusterException {@code STORAGE} if it is in use or damaged, or a newer program wrote it
      */
     static PackingStore open(Path folder, Settings settings, Executor flusher) {
-        return open(folder, settings, flusher, false);
+        return open(folder, settings, StoreIo.direct(flusher), false);
     }
 
     /**
@@ -102,15 +102,19 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
      *
      * @param reportsProblems whether the caller reports {@link DamagedLogs}; only then a corrupt log is passed over
      */
-    static PackingStore open(Path folder, Settings settings, Executor flusher, boolean reportsProblems) {
+    static PackingStore open(Path folder, Settings settings, StoreIo io, boolean reportsProblems) {
         FolderClaim claim = null;
         RocksStore rows = null;
         try {
             StoreFolder.create(folder);
             claim = new FolderClaim(folder);
-            inspect(folder, settings, reportsProblems);
+            boolean lostWrites = inspect(folder, settings, reportsProblems);
             rows = new RocksStore(folder, settings);
-            return new PackingStore(rows, claim, settings, flusher);
+            PackingStore store = new PackingStore(rows, claim, settings, io);
+            if (lostWrites) {
+                store.disks.adopt(DiskIdentity.disksOf(folder, settings));
+            }
+            return store;
         } catch (IOException | RocksDBException | RuntimeException e) {
             if (rows != null) {
                 rows.close();
@@ -122,7 +126,8 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         }
     }
 
-    private static void inspect(Path folder, Settings settings, boolean reportsProblems)
+    /** Returns whether the store opens without its last writes. */
+    private static boolean inspect(Path folder, Settings settings, boolean reportsProblems)
             throws IOException, RocksDBException {
         if (StoreFolder.isHalfReplaced(folder)) {
             throw StoreFolder.refusal(folder, "its salvage was interrupted");
@@ -140,24 +145,36 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
             throw StoreFolder.refusal(
                     folder, faults.stream().map(StoreInspection.Fault::text).collect(Collectors.joining("; ")));
         }
+        return !faults.isEmpty();
     }
 
     /** The failure that keeps the store from writing; null while it can. */
     @Nullable
     String writeFailure() {
-        String segments = syncFailure;
-        return segments != null ? segments : rows.writeFailure();
+        return rows.writeFailure();
     }
 
     /** Finds out whether the store can write, which {@link #writeFailure} then tells. */
     void probe() {
         try {
             rows.probe();
-            if (syncFailure != null) {
-                syncSegments();
-            }
         } catch (ClusterException e) {
             LOG.debug("the datastore cannot write: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public RecoveredBlocks recovered() {
+        return files.recovered();
+    }
+
+    private long discardSetAside() {
+        try {
+            return maintenance().discardSetAside();
+        } catch (IOException e) {
+            throw RocksFailures.of("compacting", rows.folder(), e);
+        } finally {
+            schedule(true);
         }
     }
 
@@ -175,12 +192,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
      * @throws ClusterException {@code BAD_REQUEST} if a new folder cannot be used; nothing has changed then
      */
     void configure(List<DiskSetting> settings) {
-        catalog.lock();
-        try {
-            disks.configure(settings);
-        } finally {
-            catalog.unlock();
-        }
+        disks.configure(settings);
         schedule(true);
     }
 
@@ -318,7 +330,6 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
             rows.write(batch, durability);
             return;
         }
-        catalog.lock();
         try {
             if (writes.write(batch, durability)) {
                 maintenance().garbageGrew();
@@ -326,11 +337,12 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
             }
         } catch (IOException e) {
             throw RocksFailures.of("writing to", rows.folder(), e);
-        } finally {
-            catalog.unlock();
         }
         if (files.usage().backlog() >= (disks.usesDataDisks() ? RowMigration.URGENT_BYTES : LOOK_AT_BLOBS_BYTES)) {
             schedule(true);
+        } else if (!catalog.disks().isEmpty()) {
+            // Files are watched from the first segment on.
+            schedule(false);
         }
     }
 
@@ -355,25 +367,31 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         rows.sync(patience);
     }
 
+    @Override
+    public void syncLogged(Duration patience) {
+        if (patience.isZero()) {
+            rows.sync();
+        } else {
+            rows.sync(patience);
+        }
+    }
+
     private void syncSegments() {
-        if (writer.isSynced() && syncFailure == null) {
+        if (writer.isSynced()) {
             return;
         }
-        catalog.lock();
-        try {
-            writer.flush();
-            syncFailure = null;
+
+        synchronized (writer) {
+            try {
+                writer.flush();
+            } catch (IOException e) {
+                throw RocksFailures.of("syncing", rows.folder(), e);
+            }
             if (!writer.isSynced()) {
                 maintenance().checkAgain();
                 schedule(true);
             }
             writer.requireNoLoss();
-        } catch (IOException e) {
-            ClusterException told = RocksFailures.of("syncing", rows.folder(), e);
-            syncFailure = told.getMessage();
-            throw told;
-        } finally {
-            catalog.unlock();
         }
     }
 
@@ -414,7 +432,12 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         if (started != null) {
             started.close();
         }
-        catalog.lock();
+        synchronized (writer) {
+            sealAndRelease();
+        }
+    }
+
+    private void sealAndRelease() {
         try {
             writer.seal();
         } catch (IOException | ClusterException e) {
@@ -425,7 +448,6 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore {
         } finally {
             catalog.close();
             disks.close();
-            catalog.unlock();
             rows.close();
             claim.close();
         }

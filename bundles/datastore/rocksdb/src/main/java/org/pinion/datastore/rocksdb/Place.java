@@ -23,18 +23,19 @@ import java.util.zip.CRC32C;
  * @param offset the position of the block's first byte
  * @param length the size of the block
  * @param checksum the block's CRC-32C
+ * @param descriptionBytes the size of the description before the block; 0 up to format 4
  */
-record Place(long file, long offset, int length, int checksum) {
+record Place(long file, long offset, int length, int checksum, int descriptionBytes) {
     private static final long SEGMENTS = 1L << 48;
-    private static final int BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
+    private static final int BYTES = 2 * Long.BYTES + 3 * Integer.BYTES;
 
-    static Place inSegment(long segment, long offset, int length, int checksum) {
-        return new Place(SEGMENTS + segment, offset, length, checksum);
+    static Place inSegment(long segment, long offset, int length, int checksum, int descriptionBytes) {
+        return new Place(SEGMENTS + segment, offset, length, checksum, descriptionBytes);
     }
 
     static Place decode(byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
-        return new Place(in.getLong(), in.getLong(), in.getInt(), in.getInt());
+        return new Place(in.getLong(), in.getLong(), in.getInt(), in.getInt(), in.hasRemaining() ? in.getInt() : 0);
     }
 
     byte[] encode() {
@@ -43,6 +44,7 @@ record Place(long file, long offset, int length, int checksum) {
                 .putLong(offset)
                 .putInt(length)
                 .putInt(checksum)
+                .putInt(descriptionBytes)
                 .array();
     }
 
@@ -58,9 +60,9 @@ record Place(long file, long offset, int length, int checksum) {
         return offset + length;
     }
 
-    /** In a segment an empty block follows a byte of padding, so that no two blocks have the same end. */
+    /** In format 4 an empty block follows a byte of padding, so that no two blocks have the same end. */
     int occupiedBytes() {
-        return Math.max(1, length);
+        return Math.max(1, descriptionBytes + length);
     }
 
     static int checksumOf(byte[] block) {

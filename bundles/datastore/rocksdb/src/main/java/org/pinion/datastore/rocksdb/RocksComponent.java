@@ -15,6 +15,7 @@ package org.pinion.datastore.rocksdb;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.ComponentContext;
@@ -45,9 +46,12 @@ public final class RocksComponent {
     private final Executors executors;
     private Opening current;
 
-    /** One start of the store; {@code store} is empty until it is open. */
+    /** One start of the store; {@code store} is empty until it is open, and a reopening uses the latest {@code properties}. */
     private record Opening(
-            Settings settings, BackgroundStarts.Handle handle, AtomicReference<@Nullable RocksDatastore> store) {}
+            Settings settings,
+            AtomicReference<Map<String, Object>> properties,
+            BackgroundStarts.Handle handle,
+            AtomicReference<@Nullable RocksDatastore> store) {}
 
     /** Begins to open the store, which is registered once it is open. */
     @Activate
@@ -67,13 +71,15 @@ public final class RocksComponent {
     private Opening open(Map<String, Object> properties) {
         AtomicReference<@Nullable RocksDatastore> store = new AtomicReference<>();
         Settings settings = Settings.of(properties);
+        AtomicReference<Map<String, Object>> latest = new AtomicReference<>(properties);
         BackgroundStarts.Handle handle =
                 starts.start(context, List.of(Datastore.class, ProblemSource.class, FigureSource.class), () -> {
-                    RocksDatastore opened = new RocksDatastore(folder, executors, properties);
+                    store.set(null);
+                    RocksDatastore opened = new RocksDatastore(folder, executors, Objects.requireNonNull(latest.get()));
                     store.set(opened);
                     return opened;
                 });
-        return new Opening(settings, handle, store);
+        return new Opening(settings, latest, handle, store);
     }
 
     /** Changes the disks of the open store, and reopens it for any other change. Throws if a new disk is unusable. */
@@ -83,6 +89,7 @@ public final class RocksComponent {
         RocksDatastore store = current.store().get();
         if (store != null && current.settings().withDisks(changed.disks()).equals(changed)) {
             store.configure(changed.disks());
+            current.properties().set(properties);
         } else {
             current.handle().close();
             current = open(properties);

@@ -13,23 +13,23 @@
  */
 package org.pinion.datastore.rocksdb;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
+import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.ScrubbableStore;
 import org.pinion.spi.datastore.StoreDisks;
 import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.datastore.StoreMonitor;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
@@ -38,10 +38,17 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
+import org.pinion.spi.start.Restartable;
 
 /** The store of this peer, in {@code pinion/data/rocksdb} of its folder, or in an absolute {@code folder} of its own. */
 final class RocksDatastore extends ForwardingDatastore
-        implements ScrubbableStore, StoreDisks, ProblemSource, FigureSource, AutoCloseable {
+        implements ScrubbableStore,
+                StoreDisks,
+                RecoveredBlocks.Source,
+                Restartable,
+                ProblemSource,
+                FigureSource,
+                AutoCloseable {
     private final PackingStore store;
     private final Workers sealer;
     private final MaintenanceScheduler scheduler;
@@ -49,8 +56,9 @@ final class RocksDatastore extends ForwardingDatastore
     private final StoreFaults faults;
     private final DiskReport diskReport;
     private final LastingProblem damagedLog;
-    private final List<Path> damagedLogCopies;
-    private final AtomicBoolean probing = new AtomicBoolean();
+    private final LastingProblem stalled;
+    private final DamagedLogs damagedLogs;
+    private final StoreMonitor monitor;
 
     /** Opens the store; fails when it is in use or damaged. */
     RocksDatastore(PeerFolder folder, Executors executors, Map<String, Object> properties) {
@@ -62,7 +70,7 @@ final class RocksDatastore extends ForwardingDatastore
     }
 
     private RocksDatastore(Path folder, Settings settings, Workers sealer, Executors executors) {
-        this(open(folder, settings, sealer), sealer, executors);
+        this(open(folder, settings, sealer, executors), sealer, executors);
     }
 
     private RocksDatastore(PackingStore store, Workers sealer, Executors executors) {
@@ -74,17 +82,14 @@ final class RocksDatastore extends ForwardingDatastore
         faults = new StoreFaults(executors);
         diskReport = new DiskReport(store, executors);
         damagedLog = new LastingProblem(DamagedLogs.CODE, Duration.ZERO, executors);
-        try {
-            damagedLogCopies = DamagedLogs.list(store.engine().folder());
-        } catch (IOException e) {
-            close();
-            throw RocksFailures.opening(store.engine().folder(), e);
-        }
+        stalled = new LastingProblem(StoreFaults.UNWRITABLE, StoreMonitor.DISK_TIMEOUT, executors);
+        damagedLogs = new DamagedLogs(store.disks().diskSet());
+        monitor = new StoreMonitor(store.engine().freeSpace(), this::check, executors);
     }
 
-    private static PackingStore open(Path folder, Settings settings, Workers sealer) {
+    private static PackingStore open(Path folder, Settings settings, Workers sealer, Executors executors) {
         try {
-            return PackingStore.open(folder, settings, sealer, true);
+            return PackingStore.open(folder, settings, StoreIo.watched(sealer, executors), true);
         } catch (RuntimeException e) {
             sealer.close();
             throw e;
@@ -133,31 +138,45 @@ final class RocksDatastore extends ForwardingDatastore
     }
 
     @Override
-    public List<Problem> problems() {
-        probeIfNeeded();
-        List<Problem> problems = new ArrayList<>(fullDisk.problems());
-        problems.addAll(faults.unwritable(store.writeFailure()));
-        problems.addAll(faults.corrupt(store.engine().damage().describe()));
-        problems.addAll(damagedLog.look(DamagedLogs.describe(damagedLogCopies)));
-        problems.addAll(diskReport.problems());
-        return problems;
+    public RecoveredBlocks recovered() {
+        return store.recovered();
     }
 
-    /** An idle peer would notice neither that the engine has stopped writing nor that it writes again. */
-    private void probeIfNeeded() {
-        if ((store.engine().needsProbe() || store.writeFailure() != null) && probing.compareAndSet(false, true)) {
-            try {
-                sealer.execute(() -> {
-                    try {
-                        store.probe();
-                    } finally {
-                        probing.set(false);
-                    }
-                });
-            } catch (RejectedExecutionException busy) {
-                probing.set(false);
-            }
+    @Override
+    public void syncLogged(Duration patience) {
+        store.syncLogged(patience);
+    }
+
+    @Override
+    public CompletionStage<String> restartRequested() {
+        return monitor.restartRequested();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        if (damagedLogs.describe() != null) {
+            var unused = sealer.call("the disks are busy", () -> {
+                damagedLogs.refresh();
+                return true;
+            });
         }
+        return monitor.problems();
+    }
+
+    private List<Problem> check() {
+        RocksStore engine = store.engine();
+        // An idle peer would notice neither that the engine has stopped writing nor that it writes again.
+        if (engine.needsProbe()) {
+            store.probe();
+        }
+
+        List<Problem> problems = new ArrayList<>(fullDisk.problems());
+        problems.addAll(faults.unwritable(store.writeFailure()));
+        problems.addAll(stalled.look(engine.counts().isStalled() ? StoreMonitor.describeHang(engine.folder()) : null));
+        problems.addAll(faults.corrupt(engine.damage().describe()));
+        problems.addAll(damagedLog.look(damagedLogs.describe()));
+        problems.addAll(diskReport.problems());
+        return problems;
     }
 
     @Override
@@ -180,6 +199,7 @@ final class RocksDatastore extends ForwardingDatastore
     /** Flushes and closes the store; whoever still reads gets {@code UNAVAILABLE}. */
     @Override
     public void close() {
+        monitor.close();
         store.close();
         scheduler.close();
         sealer.close();

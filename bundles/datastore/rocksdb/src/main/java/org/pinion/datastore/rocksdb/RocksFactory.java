@@ -14,9 +14,11 @@
 package org.pinion.datastore.rocksdb;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.NativeEngine;
 import org.pinion.spi.datastore.Salvageable;
@@ -53,6 +55,14 @@ public final class RocksFactory implements DatastoreFactory, NativeEngine, Salva
 
     @Override
     public List<String> salvage(Path folder, Map<String, Object> settings) {
-        return RocksSalvage.run(folder.resolve(name()), Settings.of(settings));
+        return salvage(folder, settings, line -> {});
+    }
+
+    @Override
+    public List<String> salvage(Path folder, Map<String, Object> settings, Consumer<String> progress) {
+        Path store = folder.resolve(name());
+        List<String> report = new ArrayList<>(RocksSalvage.run(store, Settings.of(settings)));
+        report.addAll(IndexRebuild.run(store, Settings.of(settings), progress));
+        return report;
     }
 }

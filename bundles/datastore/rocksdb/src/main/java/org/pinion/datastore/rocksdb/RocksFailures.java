@@ -19,6 +19,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Salvageable;
+import org.pinion.spi.datastore.StoreFaults;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -29,9 +30,11 @@ final class RocksFailures {
     /** A failure of {@code what} on the open store in {@code folder}. */
     static ClusterException of(String what, Path folder, Exception failure) {
         Status status = failure instanceof RocksDBException engine ? engine.getStatus() : null;
-        if (status != null && status.getSubCode() == Status.SubCode.NoSpace || isDiskFull(failure)) {
+        if (status != null && status.getSubCode() == Status.SubCode.NoSpace || StoreFaults.isOutOfSpace(failure)) {
             return storage(
-                    "disk full: nothing more can be written to " + folder + "; free some space and retry", failure);
+                    "disk full: nothing more can be written to " + folder
+                            + "; free some space or raise the quota, and retry",
+                    failure);
         }
         return storage(what + " the datastore in " + folder + " failed: " + failure.getMessage(), failure);
     }
@@ -50,15 +53,6 @@ final class RocksFailures {
         return failure instanceof BlockFiles.DamagedFileException
                 || (status != null && status.getCode() == Status.Code.Corruption)
                 || (status != null && mentions(failure, "No such file"));
-    }
-
-    static boolean isDiskFull(Exception failure) {
-        return mentions(failure, "No space left");
-    }
-
-    /** Whether the process has run out of file descriptors, which says nothing about the disk. */
-    static boolean isOutOfFiles(Exception failure) {
-        return mentions(failure, "Too many open files");
     }
 
     /** A failure to open the store in {@code folder}. */

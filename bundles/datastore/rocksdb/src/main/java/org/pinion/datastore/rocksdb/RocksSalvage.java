@@ -122,7 +122,7 @@ final class RocksSalvage {
                     "no row can be read without the MANIFEST, so the store starts empty: " + Salvage.WITHOUT_PIN_SET);
             keep(StoreFolder.replace(folder, target -> {
                 try (RocksStore empty = create(target)) {
-                    CatalogRebuild.run(empty, DiskIdentity.disksOf(folder, settings));
+                    CatalogRebuild.run(empty, DiskIdentity.disksOf(folder, settings), false);
                 }
             }));
             return;
@@ -136,7 +136,7 @@ final class RocksSalvage {
             kept = StoreFolder.replace(folder, target -> {
                 try (RocksStore copy = create(target)) {
                     report.addAll(salvage.copyTo(copy));
-                    CatalogRebuild.run(copy, DiskIdentity.disksOf(folder, settings));
+                    CatalogRebuild.run(copy, DiskIdentity.disksOf(folder, settings), salvage.knowsAllBlocks());
                 }
             });
         }
@@ -181,7 +181,7 @@ final class RocksSalvage {
         }
     }
 
-    /** The next garbage collection deletes files whose index is lost, so the old store gets links to them. */
+    /** Compactions change the files that the old store needs, so it gets links to them. */
     private void keep(Path old) throws IOException {
         List<Path> elsewhere = PackFiles.preserve(
                 folder, DiskIdentity.disksOf(folder, settings).values(), old);

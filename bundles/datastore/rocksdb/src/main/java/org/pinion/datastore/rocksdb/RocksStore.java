@@ -153,7 +153,7 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
         if (batch.isEmpty()) {
             return;
         }
-        change("writing to", now -> {
+        watched("writing to", now -> {
             now.room.check(batch);
             now.writer.write(batch, durability);
         });
@@ -166,6 +166,15 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
     /** Fails as {@link #write} does when the disk has no room for a batch. */
     void requireRoom(WriteBatch batch) {
         change("writing to", now -> now.room.check(batch));
+    }
+
+    private void watched(String what, Change change) {
+        counts.began();
+        try {
+            change(what, change);
+        } finally {
+            counts.ended();
+        }
     }
 
     /** Each repetition follows a reopening that has set one more cause aside. */
@@ -295,7 +304,7 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
 
     @Override
     public void sync() {
-        change("syncing", now -> now.writer.sync());
+        watched("syncing", now -> now.writer.sync());
         counts.synced();
     }
 

@@ -101,6 +101,18 @@ final class RowMigration {
         return true;
     }
 
+    /** Moves the blocks that wait for a data disk, unless RocksDB still has those from before the first one. */
+    void moveBacklog() throws IOException {
+        if (disks.usesDataDisks() && !usage.hasOldRows() && rows.writeFailure() == null) {
+            position = null;
+            tick();
+            boolean more = true;
+            while (more) {
+                more = step() && running;
+            }
+        }
+    }
+
     private boolean isWorthwhile(boolean isDue) {
         if (disks.usesDataDisks()) {
             return usage.hasOldRows() || usage.backlog() >= (isDue ? 1 : URGENT_BYTES);

@@ -19,20 +19,35 @@ import java.nio.ByteBuffer;
  * The catalogue's entry for one file of blocks.
  *
  * @param disk the ID of its disk
+ * @param generation a random number that the file's header has too; 0 in format 4. A restored index can give a number out again, and this tells the two files apart
  * @param length the size of the file in bytes
  * @param durable how many of its first bytes are fsynced
+ * @param indexed how many of its first bytes the index has accounted for. Only among those, a byte without a block is garbage
  * @param live the bytes of the blocks that are still in use; it selects segments for compaction, but never permits a deletion
+ * @param setAside the indexed bytes in which no block could be identified; the file stays whole while there are any
  */
-record Segment(long number, long disk, long length, long durable, long live, State state) {
+record Segment(
+        long number,
+        long disk,
+        long generation,
+        long length,
+        long durable,
+        long indexed,
+        long live,
+        long setAside,
+        State state) {
+    /** The state of format 4 for a sealed segment whose rows may have been lost. */
+    private static final byte UNINDEXED = 'u';
+
     enum State {
         /** Blocks are being appended. A crash drops those beyond the durable length. */
         OPEN('o'),
         /** Nothing is appended again. A block beyond the durable length was lost by a failing disk. */
         SEALED('s'),
-        /** Sealed, with bytes whose rows may have been lost. Only a garbage collection or a drain removes them. */
-        UNINDEXED('u'),
         /** Sealed, and salvage has accepted that the file is missing or truncated. */
-        LOSS_ACCEPTED('l');
+        LOSS_ACCEPTED('l'),
+        /** Drained from a disk that cannot be written. The entry counts for nothing, but keeps the file from being recovered. */
+        DRAINED('d');
 
         private final byte code;
 
@@ -46,22 +61,41 @@ record Segment(long number, long disk, long length, long durable, long live, Sta
                     return state;
                 }
             }
-            return UNINDEXED;
+            return SEALED;
         }
+    }
+
+    /** An entry that accounts for no byte yet. */
+    static Segment empty(long number, long disk, long generation, State state) {
+        return new Segment(number, disk, generation, 0, 0, 0, 0, 0, state);
     }
 
     static Segment decode(long number, byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
-        return new Segment(number, in.getLong(), in.getLong(), in.getLong(), in.getLong(), State.of(in.get()));
+        long disk = in.getLong();
+        long length = in.getLong();
+        long durable = in.getLong();
+        long live = in.getLong();
+        byte code = in.get();
+        State state = State.of(code);
+        if (in.hasRemaining()) {
+            return new Segment(number, disk, in.getLong(), length, durable, in.getLong(), live, in.getLong(), state);
+        }
+
+        long indexed = state == State.OPEN ? durable : length;
+        return new Segment(number, disk, 0, length, durable, code == UNINDEXED ? 0 : indexed, live, 0, state);
     }
 
     byte[] encode() {
-        return ByteBuffer.allocate(4 * Long.BYTES + 1)
+        return ByteBuffer.allocate(7 * Long.BYTES + 1)
                 .putLong(disk)
                 .putLong(length)
                 .putLong(durable)
                 .putLong(live)
                 .put(state.code)
+                .putLong(generation)
+                .putLong(indexed)
+                .putLong(setAside)
                 .array();
     }
 
@@ -69,23 +103,45 @@ record Segment(long number, long disk, long length, long durable, long live, Sta
         return state == State.OPEN;
     }
 
+    /** Whether the file has format 5. */
+    boolean isDescribed() {
+        return generation != 0;
+    }
+
+    int headerBytes() {
+        return isDescribed() ? SegmentFormat.HEADER_BYTES : 0;
+    }
+
     long garbage() {
-        return length - live;
+        return live == 0 ? length : Math.max(0, length - live - headerBytes());
+    }
+
+    /** The entry of a file that now has this size. */
+    Segment resized(long bytes) {
+        return withLength(bytes).withDurable(Math.min(bytes, durable)).withIndexed(Math.min(bytes, indexed));
     }
 
     Segment withLength(long bytes) {
-        return new Segment(number, disk, bytes, durable, live, state);
+        return new Segment(number, disk, generation, bytes, durable, indexed, live, setAside, state);
     }
 
     Segment withDurable(long bytes) {
-        return new Segment(number, disk, length, bytes, live, state);
+        return new Segment(number, disk, generation, length, bytes, indexed, live, setAside, state);
+    }
+
+    Segment withIndexed(long bytes) {
+        return new Segment(number, disk, generation, length, durable, bytes, live, setAside, state);
     }
 
     Segment withLive(long bytes) {
-        return new Segment(number, disk, length, durable, bytes, state);
+        return new Segment(number, disk, generation, length, durable, indexed, bytes, setAside, state);
+    }
+
+    Segment withSetAside(long bytes) {
+        return new Segment(number, disk, generation, length, durable, indexed, live, bytes, state);
     }
 
     Segment withState(State next) {
-        return new Segment(number, disk, length, durable, live, next);
+        return new Segment(number, disk, generation, length, durable, indexed, live, setAside, next);
     }
 }

@@ -19,8 +19,10 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -29,31 +31,36 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 
 /**
- * The entries of all segments in memory, about 110 bytes each, and the lock under which they and all blocks change. Readers
- * need no lock. Changes are made with an {@link IndexEdit}.
+ * The entries of all segments in memory, about 135 bytes each, and the lock under which they and all blocks change. Readers
+ * need no lock, and no data disk is accessed under it. Changes are made with an {@link IndexEdit}.
  */
 final class SegmentCatalog {
     private final RocksStore rows;
     private final NavigableMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
     private final Map<Long, Totals> totals = new ConcurrentHashMap<>();
     private final Lock changing = new ReentrantLock();
-    private long lastNumber;
+    private final AtomicLong lastNumber = new AtomicLong();
     private boolean closed;
 
     /** The sums over the segments of one disk. */
-    record Totals(long segments, long bytes, long garbage) {
-        static final Totals NONE = new Totals(0, 0, 0);
+    record Totals(long segments, long bytes, long garbage, long undescribed, long setAside) {
+        static final Totals NONE = new Totals(0, 0, 0, 0, 0);
 
         private Totals plus(@Nullable Segment segment, int sign) {
-            return segment == null
+            return segment == null || segment.state() == Segment.State.DRAINED
                     ? this
-                    : new Totals(segments + sign, bytes + sign * segment.length(), garbage + sign * segment.garbage());
+                    : new Totals(
+                            segments + sign,
+                            bytes + sign * segment.length(),
+                            garbage + sign * segment.garbage(),
+                            undescribed + (segment.isDescribed() ? 0 : sign * segment.live()),
+                            setAside + sign * segment.setAside());
         }
     }
 
     SegmentCatalog(RocksStore rows) {
         this.rows = rows;
-        lastNumber = SegmentRows.lastNumber(rows);
+        lastNumber.set(SegmentRows.lastNumber(rows));
         SegmentRows.segments(rows, 0).forEach(this::remember);
     }
 
@@ -71,6 +78,13 @@ final class SegmentCatalog {
         return segments.values();
     }
 
+    /** The segment with the next higher number; null if there is none. */
+    @Nullable
+    Segment after(long number) {
+        Map.Entry<Long, Segment> next = segments.higherEntry(number);
+        return next == null ? null : next.getValue();
+    }
+
     Totals totals(long disk) {
         return totals.getOrDefault(disk, Totals.NONE);
     }
@@ -81,25 +95,31 @@ final class SegmentCatalog {
     }
 
     long bytes() {
-        return totals.values().stream().mapToLong(Totals::bytes).sum();
+        return sum(Totals::bytes);
     }
 
-    /** The highest number that a segment has had. Called under the lock. */
-    long lastNumber() {
-        return lastNumber;
+    long sum(ToLongFunction<Totals> figure) {
+        return totals.values().stream().mapToLong(figure).sum();
     }
 
-    /** Adds an entry unless its number has one. */
-    void add(Segment segment) {
+    /** A number that no entry has had, and that no other caller gets. */
+    long nextNumber() {
+        return lastNumber.incrementAndGet();
+    }
+
+    /** Adds an entry unless its number has one, and returns whether it did. */
+    boolean add(Segment segment) {
         lock();
         try {
-            if (get(segment.number()) == null) {
+            boolean isNew = get(segment.number()) == null;
+            if (isNew) {
                 WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
-                SegmentRows.putLastNumber(batch, Math.max(lastNumber, segment.number()));
+                SegmentRows.putLastNumber(batch, Math.max(lastNumber.get(), segment.number()));
                 SegmentRows.put(batch, segment);
                 rows.write(batch, Durability.LATER);
                 remember(segment);
             }
+            return isNew;
         } finally {
             unlock();
         }
@@ -130,7 +150,7 @@ final class SegmentCatalog {
     void remember(Segment segment) {
         Segment before = segments.put(segment.number(), segment);
         totals.put(segment.disk(), totals(segment.disk()).plus(before, -1).plus(segment, 1));
-        lastNumber = Math.max(lastNumber, segment.number());
+        lastNumber.accumulateAndGet(segment.number(), Math::max);
     }
 
     /** Fails once the store is closed, because its files may then belong to another process. */
@@ -146,8 +166,12 @@ final class SegmentCatalog {
         changing.unlock();
     }
 
-    /** Called under the lock. */
     void close() {
-        closed = true;
+        changing.lock();
+        try {
+            closed = true;
+        } finally {
+            changing.unlock();
+        }
     }
 }

@@ -31,7 +31,7 @@ import org.pinion.spi.flow.Cursor;
  * The rows of {@code META} that describe segments and disks. Numbers have 8 bytes, big-endian.
  *
  * <pre>
- * store/segment/  segment                    its {@link Segment}
+ * store/segment/  segment                    its {@link Segment}, to which format 5 appends three numbers
  * store/within/   segment, end, block's key  the bytes that the block occupies; written with the block's place
  * store/lastsegment                          the highest number that a segment has had
  * store/disk/     ID of a data disk          the folder in which it was last seen

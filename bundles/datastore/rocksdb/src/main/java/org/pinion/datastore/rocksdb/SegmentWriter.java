@@ -14,19 +14,18 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.StoreFolder;
 
 /**
  * Appends blocks to one segment at a time, across syncs, and goes on to another disk when one is full or fails. A segment of an
- * earlier opening is never appended to, because a preserved copy of the store may share its file. One thread at a time, except
- * for {@link #isSynced}.
+ * earlier opening is never appended to, because a preserved copy of the store may share its file. Thread-safe;
+ * whoever shares a writer holds its monitor from an append until the places are in the index.
  */
 final class SegmentWriter {
     private static final long LOOK_EVERY_BYTES = 1L << 20;
@@ -43,11 +42,15 @@ final class SegmentWriter {
     private volatile boolean unsynced;
     private volatile @Nullable IOException loss;
 
-    /** The bytes of a block with the checksum that they should have. */
+    /** A block with the checksum that its bytes should have. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Content(byte[] bytes, int checksum) {
-        static Content of(byte[] bytes) {
-            return new Content(bytes, Place.checksumOf(bytes));
+    record Content(byte[] key, byte[] bytes, int checksum) {
+        static Content of(byte[] key, byte[] bytes) {
+            return new Content(key, bytes, Place.checksumOf(bytes));
+        }
+
+        int storedBytes() {
+            return SegmentFormat.DESCRIPTION_BYTES + key.length + bytes.length;
         }
     }
 
@@ -65,33 +68,32 @@ final class SegmentWriter {
      * @param reserve the disk whose reserve may be used if no disk has room, because the caller frees as much there next
      * @throws ClusterException {@code STORAGE} if no disk has room
      */
-    List<Place> append(List<Content> blocks, @Nullable BlockDisk reserve) throws IOException {
+    synchronized List<Place> append(List<Content> blocks, @Nullable BlockDisk reserve) throws IOException {
         long bytes = 0;
         for (Content block : blocks) {
-            bytes += Math.max(1, block.bytes().length);
+            bytes += block.storedBytes();
         }
+
         for (int attempts = disks.all().size(); ; attempts--) {
             OpenSegment segment = segmentWithRoom(bytes, reserve);
             try {
                 if (segment.length() == 0) {
-                    create(segment);
+                    // A file without a durable entry would be taken for recovered content after a power loss.
+                    catalog.rows().sync();
+                    disks.requireWritable(segment.disk());
+                    segment.create();
                 }
-                List<Place> places = new ArrayList<>();
+                List<Place> places = segment.append(blocks);
                 unsynced = true;
-                for (Content block : blocks) {
-                    places.add(segment.append(block.bytes(), block.checksum()));
-                }
                 credit -= bytes;
                 return places;
             } catch (IOException e) {
                 credit = 0;
-                boolean hasFailed = segment.disk() != BlockDisk.HOME
-                        && !RocksFailures.isDiskFull(e)
-                        && !RocksFailures.isOutOfFiles(e);
-                if (hasFailed) {
-                    disks.writeFailed(segment.disk(), e);
+                if (!unsynced) {
+                    segment.release();
                 }
-                if (!hasFailed || attempts == 0) {
+                disks.writeFailed(segment.disk(), e);
+                if (segment.disk() == BlockDisk.HOME || e instanceof OverloadException || attempts == 0) {
                     throw e;
                 }
             }
@@ -100,8 +102,12 @@ final class SegmentWriter {
 
     private OpenSegment segmentWithRoom(long bytes, @Nullable BlockDisk reserve) throws IOException {
         OpenSegment segment = open;
+        if (segment != null && credit < bytes) {
+            disks.measure(segment.disk());
+        }
+
         BlockDisk disk = segment == null ? null : disks.get(segment.disk());
-        if (segment != null && disk != null && disk.isActive() && segment.length() > 0 && segment.takesMore()) {
+        if (segment != null && disk != null && disk.isActive() && segment.takesMore()) {
             if (credit < bytes) {
                 credit = Math.min(usage.room(disk) - unrecordedBytes(segment), bytes + LOOK_EVERY_BYTES);
             }
@@ -111,23 +117,31 @@ final class SegmentWriter {
             // A refused write must not end the segment, or a full store would get many small ones.
             diskFor(bytes, reserve);
         }
+
         seal();
-        // The lock keeps a disk from being reported as drained between its choice and the new entry.
-        catalog.lock();
-        try {
-            BlockDisk target = diskFor(bytes, reserve);
-            long number = catalog.lastNumber() + 1;
-            // The index may have lost its last writes.
-            while (files.diskWith(number) != null) {
-                number++;
+        OpenSegment next = begin(bytes, reserve);
+        open = next;
+        credit = 0;
+        return next;
+    }
+
+    private OpenSegment begin(long bytes, @Nullable BlockDisk reserve) {
+        while (true) {
+            // A refused write uses up no number.
+            diskFor(bytes, reserve);
+            long number = files.unusedNumber();
+            // The lock keeps a disk from being reported as drained between its choice and the new entry.
+            catalog.lock();
+            try {
+                BlockDisk target = diskFor(bytes, reserve);
+                Segment entry = Segment.empty(
+                        number, target.id(), ThreadLocalRandom.current().nextLong() | 1, Segment.State.OPEN);
+                if (catalog.add(entry)) {
+                    return new OpenSegment(entry, target, flusher);
+                }
+            } finally {
+                catalog.unlock();
             }
-            catalog.add(new Segment(number, target.id(), 0, 0, 0, Segment.State.OPEN));
-            OpenSegment next = new OpenSegment(number, target, flusher);
-            open = next;
-            credit = 0;
-            return next;
-        } finally {
-            catalog.unlock();
         }
     }
 
@@ -148,32 +162,16 @@ final class SegmentWriter {
         return disk;
     }
 
-    private void create(OpenSegment segment) throws IOException {
-        disks.probe(segment.disk());
-        BlockDisk disk = disks.get(segment.disk());
-        if (disk == null || !disk.isWritable()) {
-            throw new IOException("the disk for segment " + segment.number() + " has failed");
-        }
-        catalog.lock();
-        try {
-            if (disk.isHome()) {
-                StoreFolder.create(disk.files().folder());
-            }
-            disk.files().createSegment(segment.number());
-        } finally {
-            catalog.unlock();
-        }
-    }
-
+    /** Never blocks. */
     boolean isSynced() {
         return !unsynced && loss == null;
     }
 
     /**
-     * Fsyncs what was appended and records that, which becomes durable with the next sync of the rows. If a data disk fails
+     * Fsyncs what was appended and records that, which becomes durable with the next sync of the rows. If the disk fails
      * instead, its unsynced blocks become unavailable: see {@link #requireNoLoss} and {@link BlockFiles#isDurable}.
      */
-    void flush() throws IOException {
+    synchronized void flush() throws IOException {
         OpenSegment segment = open;
         if (segment == null || !unsynced) {
             return;
@@ -181,16 +179,15 @@ final class SegmentWriter {
         try {
             segment.sync();
         } catch (IOException e) {
-            if (segment.disk() == BlockDisk.HOME) {
-                throw e;
-            }
             abandon(segment, e);
             return;
         }
         if (segment.isInPlace()) {
             catalog.update(
                     segment.number(),
-                    entry -> entry.withLength(segment.length()).withDurable(segment.length()));
+                    entry -> entry.withLength(segment.length())
+                            .withDurable(segment.length())
+                            .withIndexed(segment.length()));
             unsynced = false;
         } else {
             abandon(segment, new IOException("segment " + segment.number() + " vanished while it was written"));
@@ -200,7 +197,10 @@ final class SegmentWriter {
     private void abandon(OpenSegment segment, IOException failure) {
         disks.writeFailed(segment.disk(), failure);
         catalog.update(
-                segment.number(), entry -> entry.withLength(segment.length()).withState(Segment.State.SEALED));
+                segment.number(),
+                entry -> entry.withLength(segment.length())
+                        .withIndexed(segment.length())
+                        .withState(Segment.State.SEALED));
         loss = failure;
         open = null;
         files.loseUnsynced(segment.number());
@@ -209,7 +209,7 @@ final class SegmentWriter {
     }
 
     /** Fails once after appended blocks were lost with their disk. */
-    void requireNoLoss() {
+    synchronized void requireNoLoss() {
         IOException failure = loss;
         loss = null;
         if (failure != null) {
@@ -222,7 +222,7 @@ final class SegmentWriter {
     }
 
     /** Seals the open segment if its entry meets a condition. */
-    void sealIf(Predicate<Segment> condition) throws IOException {
+    synchronized void sealIf(Predicate<Segment> condition) throws IOException {
         OpenSegment segment = open;
         Segment entry = segment == null ? null : catalog.get(segment.number());
         if (entry != null && condition.test(entry)) {
@@ -231,10 +231,10 @@ final class SegmentWriter {
     }
 
     /** Flushes the open segment and ends it. */
-    void seal() throws IOException {
+    synchronized void seal() throws IOException {
         flush();
         OpenSegment segment = open;
-        if (segment != null && segment.length() == 0 && !segment.isInPlace()) {
+        if (segment != null && segment.length() == 0) {
             catalog.remove(segment.number());
         } else if (segment != null) {
             catalog.update(segment.number(), entry -> entry.withState(Segment.State.SEALED));

@@ -14,11 +14,12 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.StampedLock;
@@ -36,7 +37,12 @@ import org.slf4j.LoggerFactory;
 final class StoreMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
 
+    private static final int TICKS_PER_TEST_WRITE = 3;
+    /** Every file is looked at within four minutes. A check that has failed is repeated as often. */
+    private static final int TICKS_PER_PATROL = 48;
+
     private final BlockFiles files;
+    private final StampedLock leavingRows;
     private final SegmentCatalog catalog;
     private final DiskSet disks;
     private final SegmentWriter writer;
@@ -50,6 +56,8 @@ final class StoreMaintenance {
     private final AtomicBoolean garbageWaits = new AtomicBoolean();
     private final AtomicBoolean roundIsDue = new AtomicBoolean();
     private final AtomicBoolean checkIsDue = new AtomicBoolean();
+    private final AtomicBoolean checkIsIncomplete = new AtomicBoolean();
+    private final AtomicLong ticks = new AtomicLong();
     private final Map<Task, String> failures = new ConcurrentHashMap<>();
     /** The tasks that have failed since the last tick. */
     private final Set<Task> paused = ConcurrentHashMap.newKeySet();
@@ -57,7 +65,7 @@ final class StoreMaintenance {
     private volatile @Nullable SegmentCheck check;
     private volatile @Nullable CompactionRound round;
     private volatile long diskChanges = -1;
-    private volatile long lastReexamined;
+    private volatile long lastExamined;
     private volatile boolean closed;
 
     private enum Task {
@@ -67,10 +75,11 @@ final class StoreMaintenance {
         PACKS
     }
 
-    /** {@code writer} is the one for new blocks, which the catalogue's lock guards. */
+    /** {@code writer} is the one for new blocks. */
     StoreMaintenance(BlockFiles files, SegmentWriter writer, StampedLock leavingRows) {
         this.files = files;
         this.writer = writer;
+        this.leavingRows = leavingRows;
         catalog = files.catalog();
         disks = files.diskSet();
         mover = new BlockMover(files, leavingRows);
@@ -100,7 +109,8 @@ final class StoreMaintenance {
                 || !paused.isEmpty()
                 || conversion.isRunning()
                 || migration.isRunning()
-                || !files.damagedSegments().isEmpty();
+                || checkIsIncomplete.get()
+                || !catalog.all().isEmpty();
     }
 
     /** Whether writers are ahead of the mover, so that it should not pause between steps. */
@@ -114,19 +124,26 @@ final class StoreMaintenance {
         return failures.values().stream().sorted().findFirst().orElse(null);
     }
 
-    /** Probes the disks and the damaged files, and lets waiting work go on. Called every few seconds; waits for no step. */
+    /** As {@link #tick(Executor)}, with all probes on the caller's thread. */
     void tick() {
-        disks.probe();
+        tick(Runnable::run);
+    }
+
+    /** Probes the disks and some files, and lets waiting work go on. Called every few seconds; waits for no step. */
+    void tick(Executor prober) {
+        long tick = ticks.incrementAndGet();
+        disks.watch(prober, tick % TICKS_PER_TEST_WRITE == 0);
+
         long before = files.faultRevision();
-        List<Long> damaged = files.damagedSegments().tailSet(lastReexamined, false).stream()
-                .limit(SegmentCheck.SEGMENTS_PER_STEP)
-                .toList();
-        damaged.forEach(files::examine);
-        lastReexamined = damaged.size() < SegmentCheck.SEGMENTS_PER_STEP ? 0 : damaged.get(damaged.size() - 1);
+        patrol();
+        if (files.faultRevision() != before || (tick % TICKS_PER_PATROL == 0 && checkIsIncomplete.getAndSet(false))) {
+            checkAgain();
+        }
+
         // A compaction during a garbage collection would copy blocks that are about to be removed.
         if (garbageGrew.getAndSet(false)) {
             garbageWaits.set(true);
-        } else if (garbageWaits.getAndSet(false) || files.faultRevision() != before) {
+        } else if (garbageWaits.getAndSet(false)) {
             roundIsDue.set(true);
         }
         if (!files.usage().crowded().isEmpty()) {
@@ -134,6 +151,19 @@ final class StoreMaintenance {
         }
         migration.tick();
         paused.clear();
+    }
+
+    /** Finds the files that vanish or return while nobody reads them. */
+    private void patrol() {
+        long count = Math.max(
+                SegmentCheck.SEGMENTS_PER_STEP, catalog.sum(SegmentCatalog.Totals::segments) / TICKS_PER_PATROL + 1);
+        Segment next = catalog.after(lastExamined);
+        for (; next != null && count > 0; count--) {
+            files.examine(next.number());
+            next = catalog.after(next.number());
+        }
+        lastExamined = next == null ? 0 : next.number() - 1;
+        files.damagedSegments().removeIf(number -> catalog.get(number) == null);
     }
 
     /** Does one step of each task, and returns whether more can be done at once. */
@@ -180,18 +210,18 @@ final class StoreMaintenance {
         }
     }
 
-    private boolean checkFiles() throws IOException {
+    private boolean checkFiles() {
         SegmentCheck running = check;
         if (running == null) {
             long changes = disks.changes();
             if (!checkIsDue.getAndSet(false) && changes == diskChanges) {
                 return false;
             }
-            running = new SegmentCheck(files);
+            running = new SegmentCheck(files, leavingRows);
             check = running;
             diskChanges = changes;
         }
-        if (!running.step()) {
+        if (!advance(running)) {
             roundIsDue.set(true);
             check = null;
             if (!conversion.isRunning()) {
@@ -201,8 +231,19 @@ final class StoreMaintenance {
         return true;
     }
 
+    private boolean advance(SegmentCheck running) {
+        try {
+            return running.step();
+        } catch (IOException | ClusterException e) {
+            if (!checkIsIncomplete.getAndSet(true)) {
+                LOG.warn("checking the segments failed and will be retried: {}", e.getMessage());
+            }
+            return true;
+        }
+    }
+
     private boolean compactSegments() throws IOException {
-        // The check finds the segments with unindexed bytes, which a round must leave alone.
+        // A disk does not count as drained before its unknown files are found.
         if (check != null || diskChanges != disks.changes()) {
             round = null;
             return false;
@@ -233,23 +274,14 @@ final class StoreMaintenance {
             conversion.restart(false);
         }
         round = null;
-        catalog.lock();
-        try {
-            disks.releaseEmptyDisks();
-        } finally {
-            catalog.unlock();
-        }
+        checkIsIncomplete.compareAndSet(false, running.metUnindexed());
+        disks.releaseEmptyDisks();
         return false;
     }
 
     private void seal(Predicate<Segment> condition) throws IOException {
         mover.writer().sealIf(condition);
-        catalog.lock();
-        try {
-            writer.sealIf(condition);
-        } finally {
-            catalog.unlock();
-        }
+        writer.sealIf(condition);
     }
 
     /** Frees the space of removed blocks before it returns, as far as the disks allow. */
@@ -264,24 +296,49 @@ final class StoreMaintenance {
                 }
                 if (first) {
                     seal(requested.selection());
-                    conversion.restart(true);
+                    conversion.restart(false);
                 }
                 more = (conversion.isInFirstScan() && conversion.step()) || requested.step();
             } finally {
                 moving.unlock();
             }
         }
+        checkIsDue.compareAndSet(false, requested.metUnindexed());
         if (requested.failure() != null) {
             LOG.warn("some segments were not compacted: {}", requested.failure());
         }
     }
 
-    /** Waits for the running step; none follows. */
+    /** Turns the bytes that are set aside into garbage, and returns their number. */
+    long discardSetAside() throws IOException {
+        moving.lock();
+        try {
+            long bytes = files.usage().setAsideBytes();
+            for (Segment segment : catalog.all()) {
+                if (segment.setAside() > 0) {
+                    catalog.update(segment.number(), entry -> entry.withSetAside(0));
+                }
+            }
+
+            conversion.restart(true);
+            boolean more = true;
+            while (more && !closed) {
+                more = conversion.isInFirstScan() && conversion.step();
+            }
+            roundIsDue.set(true);
+            return bytes;
+        } finally {
+            moving.unlock();
+        }
+    }
+
+    /** Waits for the running step, and brings the newest blocks to the data disks. No step follows. */
     void close() {
         closed = true;
         conversion.cancel();
         moving.lock();
         try {
+            migration.moveBacklog();
             mover.writer().seal();
         } catch (IOException | ClusterException e) {
             LOG.debug("the next start seals the mover's segment: {}", e.toString());

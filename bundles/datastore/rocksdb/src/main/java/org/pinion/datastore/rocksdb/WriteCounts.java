@@ -13,12 +13,16 @@
  */
 package org.pinion.datastore.rocksdb;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.observations.Figure;
 
 /** Counts the writes of a store, and the fsyncs of its log that callers request. Any thread. */
 final class WriteCounts {
+    private final AtomicInteger running = new AtomicInteger();
+    private final AtomicBoolean progressed = new AtomicBoolean();
     private final AtomicLong writes = new AtomicLong();
     private final AtomicLong fsyncs = new AtomicLong();
 
@@ -39,5 +43,19 @@ final class WriteCounts {
 
     Figure fsyncs() {
         return Figure.counter("pinion_datastore_fsyncs", "Requested fsyncs of the datastore's log", fsyncs.get());
+    }
+
+    void began() {
+        running.incrementAndGet();
+    }
+
+    void ended() {
+        progressed.set(true);
+        running.decrementAndGet();
+    }
+
+    /** Whether a write or a sync is running, and none has ended since the last call. */
+    boolean isStalled() {
+        return !progressed.getAndSet(false) && running.get() > 0;
     }
 }

@@ -247,6 +247,8 @@ class CorruptRowsTest {
         store.compact(Space.BLOCKS);
         assertThat(DiskFaults.files(folder, ".*seg"))
                 .singleElement()
-                .satisfies(pack -> assertThat(pack).hasSize(3L * PACKED));
+                .satisfies(pack -> assertThat(pack)
+                        .hasSize(SegmentFormat.HEADER_BYTES
+                                + 3L * (SegmentFormat.DESCRIPTION_BYTES + Integer.BYTES + PACKED)));
     }
 }

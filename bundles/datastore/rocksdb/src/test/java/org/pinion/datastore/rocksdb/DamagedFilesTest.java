@@ -141,7 +141,7 @@ class DamagedFilesTest {
                             new ScanResult(IntStream.range(0, pinsLeft).boxed().toList(), List.of(), 0));
             if (!file.startsWith("MANIFEST")) {
                 assertThat(corruptOnGet(store, Space.BLOCKS, 10, PACKED))
-                        .hasSize(!file.endsWith("seg") ? 0 : how.equals("truncated") ? 5 : 10);
+                        .hasSize(!file.endsWith("seg") ? 0 : how.equals("truncated") ? 6 : 10);
             }
         }
         assertThat(salvage()).isEmpty();

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.pinion.datastore.rocksdb.TestStore.BLOCK;
 import static org.pinion.datastore.rocksdb.TestStore.MIB;
+import static org.pinion.datastore.rocksdb.TestStore.STORED;
 import static org.pinion.datastore.rocksdb.TestStore.draining;
 import static org.pinion.datastore.rocksdb.TestStore.segmentBytes;
 import static org.pinion.itests.testkit.contract.ScanResult.key;
@@ -65,13 +66,15 @@ class DataDisksTest {
 
     @Test
     void disksFillEvenlyUpToTheirCapacitiesAndANewOneMakesRoom() throws IOException {
+        long segment = SegmentFormat.HEADER_BYTES + 16L * STORED;
         test.open(a, b).put(0, 192);
-        assertThat(test.report(a).usedBytes()).isEqualTo(4 * MIB);
-        assertThat(test.store.availableBytes()).isEqualTo(12 * MIB);
+        assertThat(test.report(a).usedBytes()).isEqualTo(4 * segment);
+        assertThat(test.store.availableBytes()).isEqualTo(24 * MIB - 12 * segment);
 
         assertThatThrownBy(() -> test.put(192, 400))
                 .hasMessageContainingAll("disk full", a.folder().toString());
-        assertThatThrownBy(() -> test.put(500, 501, Durability.LATER)).hasMessageStartingWith("disk full");
+        // The rests of both disks add up to more than one block.
+        assertThatThrownBy(() -> test.put(500, 502, Durability.LATER)).hasMessageStartingWith("disk full");
         assertThat(segmentBytes(a.folder())).isBetween(7 * MIB, 8 * MIB);
         assertThat(segmentBytes(b.folder())).isBetween(15 * MIB, 16 * MIB);
         assertThat(test.store.writeFailure()).isNull();
@@ -101,7 +104,7 @@ class DataDisksTest {
         }
         moving.join();
 
-        assertThat(segmentBytes(a.folder())).isEqualTo(20L * BLOCK + 100 * 100);
+        assertThat(segmentBytes(a.folder())).isEqualTo(20L * STORED + 100 * (STORED - BLOCK + 100));
         assertThat(DiskFaults.files(test.folder, ".*(seg|blob)")).isEmpty();
         assertThat(test.store.disks().disks()).extracting(Disk::folder).containsExactly(a.folder());
     }
@@ -145,7 +148,7 @@ class DataDisksTest {
         test.put(0, 16, Durability.LATER);
         test.settle();
         test.store.compact(Space.BLOCKS);
-        assertThat(test.report(a).usedBytes()).isEqualTo(8L * BLOCK);
+        assertThat(test.report(a).usedBytes()).isEqualTo(SegmentFormat.HEADER_BYTES + 8L * STORED);
         long revision = test.store.disks().faultRevision();
 
         test.mount(a);
@@ -156,7 +159,7 @@ class DataDisksTest {
         assertThat(test.report(a).state()).isEqualTo(State.ACTIVE);
         assertThat(segmentBytes(a.folder()))
                 .as("the repaired blocks are garbage")
-                .isEqualTo(8L * BLOCK);
+                .isEqualTo(8L * STORED);
     }
 
     @Test
@@ -171,11 +174,11 @@ class DataDisksTest {
         test.put(8, 10);
 
         test.mount(a);
-        test.store.disks().diskSet().probe();
+        test.store.disks().diskSet().watch(Runnable::run, false);
         assertThat(test.unavailable())
                 .as("what a writer finds whose own sync succeeded")
                 .containsExactly(4, 5, 6, 7);
-        DiskFaults.flipBit(DiskFaults.largest(a.folder(), ".*seg"), 7L * BLOCK);
+        DiskFaults.flipBit(DiskFaults.largest(a.folder(), ".*seg"), 7L * STORED + 100);
         test.restart();
         test.settle();
         assertThat(test.unavailable()).containsExactly(7).isEqualTo(test.damaged(10));
@@ -220,7 +223,7 @@ class DataDisksTest {
         test.configure(draining(a), b);
         test.settle();
         assertThat(test.report(a).state()).isEqualTo(State.DRAINED);
-        assertThat(segmentBytes(b.folder())).isEqualTo(40L * BLOCK);
+        assertThat(segmentBytes(b.folder())).isEqualTo(40L * STORED);
     }
 
     @Test

@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.pinion.datastore.rocksdb.TestStore.BLOCK;
+import static org.pinion.datastore.rocksdb.TestStore.STORED;
 import static org.pinion.itests.testkit.contract.ScanResult.key;
 
 import java.io.IOException;
@@ -75,10 +76,10 @@ class PackConversionTest {
 
         assertThat(kills).isBetween(3, 19);
         assertThat(files.hasPacks()).isFalse();
-        assertThat(TestStore.segmentBytes(test.folder)).isEqualTo(70L * BLOCK);
+        assertThat(TestStore.segmentBytes(test.folder)).isEqualTo(70L * STORED);
         test.assertHas(IntStream.range(0, 70));
         TestStore.assertIndexIsConsistent(test.store);
-        assertThatThrownBy(() -> StoreFormat.check(test.store, test.folder, 3)).hasMessageContaining("has format 4");
+        assertThatThrownBy(() -> StoreFormat.check(test.store, test.folder, 3)).hasMessageContaining("has format 5");
     }
 
     @Test
@@ -124,7 +125,7 @@ class PackConversionTest {
 
         test.open().settle();
         assertThat(test.unavailable()).hasSize(15).isEqualTo(test.damaged(30));
-        assertThat(test.store.maintenance().needsTicks()).isFalse();
+        assertThat(test.store.maintenance().step()).isFalse();
 
         Files.move(away, files.pack(1));
         test.put(25, 30);
@@ -135,14 +136,15 @@ class PackConversionTest {
     }
 
     @Test
-    void aPackThatTheIndexDoesNotKnowStaysUntilAGarbageCollection() throws IOException {
+    void aPackThatTheIndexDoesNotKnowStaysUntilItIsDiscarded() throws IOException {
         test.writePacks(1, true);
         Files.copy(files.pack(1), files.pack(2));
 
         test.open().settle();
+        test.store.compact(Space.BLOCKS);
         assertThat(DiskFaults.files(test.folder, ".*pack")).containsExactly(files.pack(2));
 
-        test.store.compact(Space.BLOCKS);
+        assertThat(test.store.recovered().discardSetAside()).isEqualTo(10L * BLOCK);
         assertThat(files.hasPacks()).isFalse();
     }
 

@@ -47,6 +47,7 @@ import org.pinion.spi.flow.Cursor;
 
 class PackingStoreTest {
     private static final int BLOCK = 256 << 10;
+    private static final int STORED = BLOCK + SegmentFormat.DESCRIPTION_BYTES + Integer.BYTES;
     /** Blocks that the mover takes in one step. */
     private static final int STEP = 64;
 
@@ -91,9 +92,7 @@ class PackingStoreTest {
     }
 
     private long packedBytes(String name) throws IOException {
-        return DiskFaults.files(folder.resolve(name), ".*seg").stream()
-                .mapToLong(file -> file.toFile().length())
-                .sum();
+        return TestStore.segmentBytes(folder.resolve(name));
     }
 
     private static void assertHas(Cursor<Row> scan, IntStream numbers) {
@@ -174,7 +173,7 @@ class PackingStoreTest {
         store = open("killed");
         assertHas(all(store), IntStream.range(0, 10));
         store.compact(Space.BLOCKS);
-        assertThat(packedBytes("killed")).isEqualTo(10L * BLOCK);
+        assertThat(packedBytes("killed")).isEqualTo(10L * STORED);
 
         put(10, 20);
         store.close();
@@ -189,7 +188,7 @@ class PackingStoreTest {
 
         store.compact(Space.BLOCKS);
 
-        assertThat(packedBytes("store")).isEqualTo(2L * STEP / 8 * BLOCK);
+        assertThat(packedBytes("store")).isEqualTo(2L * STEP / 8 * STORED);
         RocksStoreTest.copy(folder.resolve("store"), folder.resolve("killed"));
         try (PackingStore recovered = open("killed")) {
             assertHas(all(recovered), IntStream.range(STEP, 3 * STEP).filter(i -> i % 8 == 0));
@@ -232,7 +231,7 @@ class PackingStoreTest {
         store.sync();
         Path pack = folder.resolve("store/packs/000/1.seg");
         byte[] bytes = Arrays.copyOf(Files.readAllBytes(pack), 3 * BLOCK - 1);
-        bytes[5]++;
+        bytes[500]++;
         Files.write(pack, bytes);
 
         assertThatThrownBy(() -> store.get(Space.BLOCKS, key(0)))
@@ -279,7 +278,7 @@ class PackingStoreTest {
 
         put(1, 2);
 
-        assertThatThrownBy(() -> StoreFormat.check(store, folder)).hasMessageContaining("has format 4");
+        assertThatThrownBy(() -> StoreFormat.check(store, folder)).hasMessageContaining("has format 5");
     }
 
     @Test

@@ -46,10 +46,12 @@ public final class SparseSegments {
                 }
                 byte[] key =
                         ByteBuffer.allocate(Integer.BYTES).putInt((int) number).array();
-                Place place = Place.inSegment(number, BYTES - 1, 1, Place.checksumOf(new byte[1]));
+                Place place = Place.inSegment(number, BYTES - 1, 1, Place.checksumOf(new byte[1]), 0);
                 WriteBatch batch = new WriteBatch().put(Space.META, PackRows.place(key), place.encode());
                 SegmentRows.Member.of(key, place).putInto(batch);
-                SegmentRows.put(batch, new Segment(number, BlockDisk.HOME, BYTES, BYTES, BYTES, Segment.State.SEALED));
+                SegmentRows.put(
+                        batch,
+                        new Segment(number, BlockDisk.HOME, 1, BYTES, BYTES, BYTES, BYTES, 0, Segment.State.SEALED));
                 SegmentRows.putLastNumber(batch, number);
                 rows.write(batch, Durability.LATER);
             }

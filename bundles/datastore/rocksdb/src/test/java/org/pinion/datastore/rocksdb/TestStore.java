@@ -18,15 +18,20 @@ import static org.pinion.itests.testkit.contract.ScanResult.key;
 import static org.pinion.itests.testkit.contract.ScanResult.value;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.contract.ScanResult;
@@ -42,11 +47,15 @@ import org.pinion.spi.datastore.WriteBatch;
 /** A store in {@code index/rocksdb} of a folder, with disks beside it, whose background work the test runs itself. */
 final class TestStore implements AutoCloseable {
     static final int BLOCK = 64 << 10;
+    /** A block with its description. */
+    static final int STORED = BLOCK + SegmentFormat.DESCRIPTION_BYTES + Integer.BYTES;
+
     static final long MIB = 1 << 20;
 
     final Path root;
     final Path folder;
     PackingStore store;
+    StoreIo io = StoreIo.direct(Runnable::run);
     private List<DiskSetting> disks = List.of();
 
     TestStore(Path root) {
@@ -75,7 +84,7 @@ final class TestStore implements AutoCloseable {
 
     void restart() {
         close();
-        store = PackingStore.open(folder, settings(), Runnable::run);
+        store = PackingStore.open(folder, settings(), io, true);
     }
 
     void configure(DiskSetting... settings) {
@@ -84,8 +93,20 @@ final class TestStore implements AutoCloseable {
     }
 
     /** Restarts without sealing or syncing any segment, which leaves the rows as {@code kill -9} does. */
-    void kill() {
+    void kill() throws IOException {
+        Map<Path, byte[]> headers = new HashMap<>();
+        for (Path file : DiskFaults.files(root, ".*seg")) {
+            try (InputStream in = Files.newInputStream(file)) {
+                headers.put(file, in.readNBytes(SegmentFormat.HEADER_BYTES));
+            }
+        }
+
         store.engine().close();
+        close();
+        // The closing has committed the open segments.
+        for (Map.Entry<Path, byte[]> header : headers.entrySet()) {
+            Files.write(header.getKey(), header.getValue(), StandardOpenOption.WRITE);
+        }
         restart();
     }
 
@@ -138,9 +159,10 @@ final class TestStore implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** Without their headers. */
     static long segmentBytes(Path folder) throws IOException {
         return DiskFaults.files(folder, ".*seg").stream()
-                .mapToLong(file -> file.toFile().length())
+                .mapToLong(file -> file.toFile().length() - SegmentFormat.HEADER_BYTES)
                 .sum();
     }
 
@@ -169,7 +191,7 @@ final class TestStore implements AutoCloseable {
                 batch.put(
                         Space.META,
                         PackRows.place(key(i)),
-                        new Place(pack, bytes.position(), BLOCK, Place.checksumOf(block)).encode());
+                        new Place(pack, bytes.position(), BLOCK, Place.checksumOf(block), 0).encode());
                 bytes.put(block);
             }
             DurableFiles.replace(files.pack(pack), out -> out.write(bytes.array()));
@@ -179,6 +201,79 @@ final class TestStore implements AutoCloseable {
             }
         }
         writeRows(batch);
+    }
+
+    /** Writes blocks from 0 on to a new data disk as format 4 does, ten to a segment. */
+    void writeFormat4(DiskSetting disk, int segments) throws IOException {
+        StoreFolder.create(folder);
+        DiskIdentity identity = DiskIdentity.create(folder);
+        identity.write(disk.folder());
+        WriteBatch batch = new WriteBatch();
+        SegmentRows.putDisk(batch, identity.id(), disk.folder());
+        SegmentRows.putLastNumber(batch, segments);
+        StoreFormat.mark(batch, 4);
+
+        for (int number = 1; number <= segments; number++) {
+            ByteBuffer bytes = ByteBuffer.allocate(10 * BLOCK);
+            for (int i = 10 * number - 10; i < 10 * number; i++) {
+                byte[] block = value(i, BLOCK);
+                Place place = Place.inSegment(number, bytes.position(), BLOCK, Place.checksumOf(block), 0);
+                batch.put(Space.META, PackRows.place(key(i)), Arrays.copyOf(place.encode(), 24));
+                Member.of(key(i), place).putInto(batch);
+                bytes.put(block);
+            }
+            long size = bytes.capacity();
+            batch.put(
+                    Space.META,
+                    SegmentRows.segment(number),
+                    ByteBuffer.allocate(33)
+                            .putLong(identity.id())
+                            .putLong(size)
+                            .putLong(size)
+                            .putLong(size)
+                            .put((byte) 's')
+                            .array());
+            Path file = new PackFiles(disk.folder()).segment(number);
+            Files.createDirectories(file.getParent());
+            Files.write(file, bytes.array());
+        }
+        writeRows(batch);
+    }
+
+    /** Copies a folder as a snapshot of the file system would, although RocksDB may be compacting. */
+    Path snapshot(Path of) throws IOException {
+        for (int attempt = 0; ; attempt++) {
+            try {
+                List<String> before = sizes(of);
+                Path copy = DiskFaults.copy(
+                        of, Files.createTempDirectory(root, "snapshot").resolve("copy"));
+                if (before.equals(sizes(of))) {
+                    return copy;
+                }
+            } catch (IOException | UncheckedIOException e) {
+                assertThat(attempt).as(e.toString()).isLessThan(100);
+            }
+        }
+    }
+
+    private static List<String> sizes(Path of) throws IOException {
+        return DiskFaults.files(of, ".*").stream()
+                .map(file -> file + " " + file.toFile().length())
+                .toList();
+    }
+
+    /** Closes the store without a sync, and replaces a folder by a snapshot, or for null deletes it. */
+    void restore(Path target, Path snapshot) throws IOException {
+        store.engine().close();
+        close();
+        try (Stream<Path> all = Files.walk(target)) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+        if (snapshot != null) {
+            DiskFaults.copy(snapshot, target);
+        }
     }
 
     /** Changes the rows of the closed store. */
@@ -199,7 +294,10 @@ final class TestStore implements AutoCloseable {
         List<Segment> segments = SegmentRows.segments(store.engine(), 0).take(Integer.MAX_VALUE);
         assertThat(List.copyOf(store.disks().catalog().all())).isEqualTo(segments);
         assertThat(store.disks().catalog().bytes())
-                .isEqualTo(segments.stream().mapToLong(Segment::length).sum());
+                .isEqualTo(segments.stream()
+                        .filter(segment -> segment.state() != Segment.State.DRAINED)
+                        .mapToLong(Segment::length)
+                        .sum());
         for (Segment segment : segments) {
             Map<ByteBuffer, Integer> members = new HashMap<>();
             SegmentRows.membersBehind(store.engine(), segment.number(), 0)

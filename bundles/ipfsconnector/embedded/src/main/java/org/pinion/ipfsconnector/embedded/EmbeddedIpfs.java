@@ -34,7 +34,7 @@ import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
-import org.pinion.ipfsconnector.embedded.disks.StorageMax;
+import org.pinion.ipfsconnector.embedded.disks.NodeStorage;
 import org.pinion.ipfsconnector.embedded.gc.NodeGc;
 import org.pinion.ipfsconnector.embedded.network.BrowserAccess;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
@@ -48,6 +48,7 @@ import org.pinion.ipfsconnector.embedded.push.PushService;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
 import org.pinion.ipfsconnector.embedded.repo.DamageJobs;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
+import org.pinion.ipfsconnector.embedded.repo.RecoveredBlockRelease;
 import org.pinion.ipfsconnector.embedded.repo.RepoScrub;
 import org.pinion.ipfsconnector.embedded.routing.DhtRecordRows;
 import org.pinion.ipfsconnector.embedded.routing.RoutedIpnsRecords;
@@ -92,6 +93,7 @@ import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.PinProgress;
 import org.pinion.spi.ipfsconnector.StoredBlock;
+import org.pinion.spi.ipfsconnector.UnavailableCopies;
 import org.pinion.spi.ipfsnode.LocalPins;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeBlocks;
@@ -150,7 +152,8 @@ public final class EmbeddedIpfs
                 NodePins,
                 ProblemSource,
                 ReachSource,
-                StorageMax,
+                NodeStorage,
+                UnavailableCopies,
                 FigureSource {
 
     /** How long the node may be unreachable before that is reported; a relay may be found, or a router may restart. */
@@ -433,6 +436,16 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<RepoStat> stat() {
         return read(storage -> storage.blocks().stat());
+    }
+
+    @Override
+    public String releaseRecovered() {
+        return RecoveredBlockRelease.releaseAll(repos.get());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isUnavailable(Cid root) {
+        return read(storage -> storage.health().isUnavailable(root));
     }
 
     @Override

@@ -160,6 +160,7 @@ class FailedDiskTest {
     private void assertIntact() {
         awaitProblems();
         assertThat(isPinned(root)).isTrue();
+        assertThat(node.ipfs.isUnavailable(root).join()).isFalse();
         assertThat(file).allMatch(block -> Arrays.equals(node.ipfs.get(block.cid()), block.data()));
     }
 
@@ -172,6 +173,8 @@ class FailedDiskTest {
 
         assertThat(isPinned(root)).isFalse();
         assertThat(isPinned(other)).isTrue();
+        assertThat(node.ipfs.isUnavailable(root).join()).isTrue();
+        assertThat(node.ipfs.isUnavailable(other).join()).isFalse();
         assertThat(node.ipfs.stat().join().storageMaxBytes()).isEqualTo(500_000);
         node.close();
         start();

@@ -45,7 +45,7 @@ public record PeerGcStatus(
         implements Document {
     /** A completed garbage collection. */
     public record GcRun(
-            @DocumentField(choices = {"operator", "watermark", "full"})
+            @DocumentField(choices = {"operator", "watermark", "full", "resumed"})
             String trigger,
 
             Instant finished,

@@ -97,6 +97,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'ipfs-local-pins': {title: 'Pins have their only copy on PEER'},
   'ipfs-pin-unsupported': {title: 'A pin is not supported on PEER'},
   'ipfs-not-providing': {title: 'Content is not provided to the DHT by PEER'},
+  'disk-blocks-recovered': {title: 'Recovered blocks wait for their pins on PEER'},
   'disk-unreadable': {title: 'The free space is unknown on PEER'},
   'backup-failed': {title: 'A backup failed on PEER'},
   'audit-unwritable': {title: 'The audit log cannot be written on PEER', link: STORAGE},

@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.crdt.replica;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -453,7 +454,7 @@ public final class Replica {
 
     /** Makes all earlier writes durable. */
     public void sync() {
-        store.sync();
+        store.syncLogged(Duration.ZERO);
     }
 
     /** Returns true if the DAG is marked as possibly incomplete. */

@@ -69,7 +69,9 @@ final class BlockRemover {
                         ErrorCode.UNAVAILABLE, "the IPFS node was stopped during the garbage collection; run it again");
             }
             for (Cid cid : candidates) {
-                Entry entry = marks.spares(cid.multihash()) ? null : reader.syncedEntry(cid.multihash());
+                Entry entry = marks.spares(cid.multihash()) || store.isRecovered(cid.multihash())
+                        ? null
+                        : reader.syncedEntry(cid.multihash());
                 if (entry != null && store.pendingPins().isPending(cid)) {
                     pending++;
                 } else if (entry != null) {

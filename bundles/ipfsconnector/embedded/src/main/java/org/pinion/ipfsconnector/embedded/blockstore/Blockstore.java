@@ -64,6 +64,7 @@ public final class Blockstore {
     private final GarbageLedger garbage;
     private final BlockTotals totals;
     private final BlockRemover remover;
+    private final BlockAdoption adoption;
     private volatile boolean closed;
     /** Rolls back the rows of blocks whose write failed; it stays pending until the disk has space for that. */
     private @Nullable Runnable undo;
@@ -96,6 +97,7 @@ public final class Blockstore {
                 new WriteBatch().deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT)),
                 Durability.LATER);
         totals = new BlockTotals(datastore, UnsyncedBlockRows.drop(datastore, StoredTotals.load(datastore)));
+        adoption = new BlockAdoption(this, lock, reader, totals);
         remover = new BlockRemover(this, lock, reader, totals);
     }
 
@@ -154,12 +156,17 @@ public final class Blockstore {
 
     /** Returns the entry of a local block without reading its data; null if it is absent or known to be damaged. */
     public @Nullable Entry entry(Multihash hash) {
-        return damage.hasBlock(hash) ? null : reader.entry(hash);
+        return damage.hasBlock(hash) ? null : adoption.entry(hash);
     }
 
     /** The entry of a block even if it is damaged. */
     public @Nullable Entry recordedEntry(Multihash hash) {
-        return reader.entry(hash);
+        return adoption.entry(hash);
+    }
+
+    /** Whether the datastore keeps a block because its pin may have been lost with the index. */
+    boolean isRecovered(Multihash hash) {
+        return adoption.isRecovered(hash);
     }
 
     public boolean contains(Cid cid) {

@@ -52,7 +52,15 @@ public final class DiskFaults {
         return disks != null && revision() > 0 && disks.disks().stream().anyMatch(disk -> disk.state() == State.FAILED);
     }
 
-    boolean hasLost(Multihash hash) {
+    /** Whether any block is on a failed disk or in a missing file. */
+    public boolean hasLostAny() {
+        return disks != null
+                && revision() > 0
+                && !disks.unavailableBlocks().take(1).isEmpty();
+    }
+
+    /** Whether a block is on a failed disk or in a missing file. */
+    public boolean hasLost(Multihash hash) {
         return disks != null && revision() > 0 && disks.isUnavailable(hash.bytes());
     }
 

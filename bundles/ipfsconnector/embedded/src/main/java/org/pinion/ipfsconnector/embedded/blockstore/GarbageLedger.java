@@ -15,7 +15,9 @@ package org.pinion.ipfsconnector.embedded.blockstore;
 
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
@@ -35,17 +37,24 @@ public final class GarbageLedger {
     /** Earlier releases, which would not keep this row current, delete all rows with its first letter at their start. */
     private static final byte[] COLLECTED = "m/gc".getBytes(StandardCharsets.US_ASCII);
 
+    private static final byte[] SWEPT_TO = "m/sweep".getBytes(StandardCharsets.US_ASCII);
+
     private final Datastore datastore;
     private final AtomicLong version = new AtomicLong(1);
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicLong uncompactedBytes = new AtomicLong();
     private volatile long collectedVersion;
     private volatile boolean remembered;
+    private volatile @Nullable Cid interruptedAt;
+    private boolean hasPosition;
 
     GarbageLedger(Datastore datastore) {
         this.datastore = datastore;
         try {
             remembered = datastore.contains(Space.NODE, COLLECTED);
+            byte[] position = datastore.get(Space.NODE, SWEPT_TO);
+            interruptedAt = position == null ? null : Cid.ofBytes(position);
+            hasPosition = position != null;
         } catch (CorruptDataException unreadable) {
             remembered = false;
         }
@@ -71,6 +80,22 @@ public final class GarbageLedger {
     /** As {@link #isCollected}, also across a restart. It misses the blocks of adds and pins that the restart cut short. */
     public boolean isProbablyCollected() {
         return remembered || isCollected();
+    }
+
+    /** The block behind which the last run of the node left a sweep unfinished; null if there is none, or another has begun. */
+    public @Nullable Cid interruptedAt() {
+        return interruptedAt;
+    }
+
+    /** Stores how far a sweep has come, or with null that none has to be resumed. */
+    public synchronized void sweptTo(@Nullable Cid position) {
+        interruptedAt = null;
+        if (position != null) {
+            write(new WriteBatch(Purpose.MAKING_ROOM).put(Space.NODE, SWEPT_TO, position.bytes()));
+        } else if (hasPosition) {
+            write(new WriteBatch().delete(Space.NODE, SWEPT_TO));
+        }
+        hasPosition = position != null;
     }
 
     private void write(WriteBatch batch) {

@@ -21,7 +21,7 @@ import org.pinion.ipld.multiformats.Multihash;
 /**
  * The marks of a garbage collection, as a Bloom filter: its size is fixed and it writes nothing to a disk that may be
  * full. A false positive keeps a block of garbage until a later collection, which uses another seed. A store that is
- * too large for one filter is collected in passes, each for a share of the hashes. Thread-safe.
+ * too large for one filter, and whose pins are not indexed yet, is collected in passes, each for a share of the hashes. Thread-safe.
  */
 public final class MarkFilter {
     /** 32 MiB, the limit in the default heap. */
@@ -58,6 +58,11 @@ public final class MarkFilter {
     public static long maxBits(long heapBytes) {
         long extraBytes = Math.max(0, heapBytes - DEFAULT_HEAP_BYTES) / 2;
         return MAX_BITS + Math.min(extraBytes, LARGEST_BITS / Byte.SIZE) * Byte.SIZE;
+    }
+
+    /** Whether so many blocks would cost a filter some of its precision: about four million. */
+    public static boolean isLarge(long blocks, long maxBits) {
+        return blocks * BEST_BITS_PER_BLOCK > Math.min(maxBits, MAX_BITS);
     }
 
     public static int passes(long blocks, long maxBits) {

@@ -113,6 +113,17 @@ public final class DiskEndpoints implements EndpointProvider {
                                         "Drain the datastore's own folder to keep only the index and the pin set in it.")
                                 .shownAs("{message}"))
                         .jsonOf((self, call) -> self.change(call, DiskChanges::drain)),
+                Endpoint.post(
+                                "DiskRelease",
+                                "/disks/release",
+                                "Gives up the recovered blocks of this peer that no pin needs")
+                        .response(Documents.json(CommandResult.class))
+                        .command(EndpointCommand.of("disks release")
+                                .example("{}", "ends the problem disk-blocks-recovered")
+                                .describedAs(
+                                        "Restore all pins first. The next garbage collection deletes the other blocks, and unidentified bytes can go at once.")
+                                .shownAs("{message}"))
+                        .jsonOf((self, call) -> self.release()),
                 Endpoint.delete("DiskRemove", "/disks", "Removes a drained or failed disk from this peer")
                         .parameters(
                                 folder,
@@ -134,9 +145,16 @@ public final class DiskEndpoints implements EndpointProvider {
         return new CommandResult(action.apply(new DiskChanges(disks(), config.get()), call.text("folder")));
     }
 
+    private CommandResult release() {
+        if (repo.get() instanceof NodeStorage node) {
+            return new CommandResult(node.releaseRecovered());
+        }
+        throw new ClusterException(ErrorCode.NOT_SUPPORTED, "this peer does not run the embedded IPFS node");
+    }
+
     /** Says why the disks will stay partly or wholly unused, if they will. */
     private String limitNote() {
-        if (!(repo.now() instanceof StorageMax node)) {
+        if (!(repo.now() instanceof NodeStorage node)) {
             return "\nOnly the embedded IPFS node stores blocks there, and this peer does not run it.";
         }
         long total = disks().disks().stream()

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One mark-and-sweep garbage collection, which advances as it is read. Adds and pins continue meanwhile. It writes only
- * deletions, so it works on a full disk. For one thread.
+ * One mark-and-sweep garbage collection, which advances as it is read. Adds and pins continue meanwhile. It needs to write
+ * only deletions, so it works on a full disk. For one thread.
  *
  * <p>If the links of a pinned block are lost and no other node supplies them, or the block's codec is missing, any
  * unmarked block may belong to that pin. The collection then removes nothing and reports why.
@@ -56,6 +56,7 @@ public final class GarbageCollector implements Cursor<Removed> {
     private long removedBlocks;
     private long removedBytes;
     private long pendingBlocks;
+    private boolean isResumable;
     private boolean begun;
     private boolean closed;
 
@@ -75,6 +76,12 @@ public final class GarbageCollector implements Cursor<Removed> {
         this.skip = skip;
     }
 
+    /** Leaves out the blocks that were swept before a restart. */
+    GarbageCollector resuming() {
+        sweptTo = store.garbage().interruptedAt();
+        return this;
+    }
+
     @Override
     public @Nullable Removed next() {
         if (!begun && !closed) {
@@ -89,7 +96,8 @@ public final class GarbageCollector implements Cursor<Removed> {
     private void begin() {
         boolean arePinsPending = store.pendingPins().expire();
         garbageVersion = store.garbage().version();
-        seesAllBlocks = !store.hasUnsynced();
+        isResumable = marker.preferIndex();
+        seesAllBlocks = !store.hasUnsynced() && sweptTo == null;
         boolean maySkip = skip == Skip.ALWAYS || (skip == Skip.UNLESS_PINS_ARE_PENDING && !arePinsPending);
         boolean skips = skip == Skip.ALSO_AFTER_RESTART
                 ? store.garbage().isProbablyCollected()
@@ -129,7 +137,15 @@ public final class GarbageCollector implements Cursor<Removed> {
                 }
             }
         }
-        Blockstore.Swept swept = sweep(unmarked, filter);
+        List<Cid> unpinned = marker.withoutPin(unmarked);
+        if (unpinned == null) {
+            return;
+        }
+
+        Blockstore.Swept swept = sweep(unpinned, filter);
+        if (isResumable) {
+            store.garbage().sweptTo(sweptTo);
+        }
         swept.removed().forEach(cid -> results.add(new Removed(cid, "")));
         removedBlocks += swept.removed().size();
         removedBytes += swept.removedBytes();
@@ -155,6 +171,7 @@ public final class GarbageCollector implements Cursor<Removed> {
 
     private void finish() {
         close();
+        store.garbage().sweptTo(null);
         if (pendingBlocks > 0) {
             LOG.info(
                     "garbage collection: {} blocks are kept until the pins of their adds arrive, for at most an hour",

@@ -71,8 +71,8 @@ final class GcJob implements SpaceReclaimer, AutoCloseable {
         if (settings.watermarkPercent() > 0) {
             // the first check waits for the first write or the interval, so that it does not slow the start
             wakeAtBytes.set(0);
-            job.wakeAfter(CHECK_INTERVAL);
         }
+        job.wakeAfter(CHECK_INTERVAL);
     }
 
     @Override
@@ -124,7 +124,8 @@ final class GcJob implements SpaceReclaimer, AutoCloseable {
         status.measured(stat);
         run.progress(ReportTexts.size(stat.repoBytes()) + " of " + ReportTexts.size(stat.storageMaxBytes()) + " used");
         long watermark = settings.watermarkBytes(stat);
-        if (requests.isEmpty() && stat.repoBytes() < watermark) {
+        boolean resumes = repo.blocks().garbage().interruptedAt() != null;
+        if (!resumes && requests.isEmpty() && stat.repoBytes() < watermark) {
             wakeAtBytes.set(watermark);
             // a write may have passed the watermark since the measurement
             stored(repo.blocks().bytes());
@@ -132,7 +133,9 @@ final class GcJob implements SpaceReclaimer, AutoCloseable {
         }
         GcTrigger trigger = requests.isEmpty() ? GcTrigger.WATERMARK : GcTrigger.FULL;
         Duration wait = backoff.remaining(trigger, executors.nanoTime());
-        return wait.isZero() ? collect(run, repo, trigger) : Next.after(wait);
+        return wait.isZero()
+                ? collect(run, repo, resumes && requests.isEmpty() ? GcTrigger.RESUMED : trigger)
+                : Next.after(wait);
     }
 
     private Next collect(JobRun run, NodeRepo repo, GcTrigger trigger) {

@@ -40,6 +40,9 @@ final class GcRunner {
     /** How long the marks of a block removal are kept for the next one. */
     private static final Duration MARKS_RETENTION = Duration.ofMinutes(1);
 
+    /** A stopping peer closes its APIs first. If the node outlives a collection by this time, the operator has cancelled it. */
+    private static final Duration SHUTDOWN_TIME = Duration.ofMinutes(1);
+
     private final GcSettings settings;
     private final IpfsNetwork network;
     private final Executors executors;
@@ -70,12 +73,14 @@ final class GcRunner {
     /** A collection that has the turn until it has ended or is closed. For one thread. */
     final class Run implements Cursor<Removed> {
         private final GarbageCollector collector;
+        private final NodeRepo repo;
         private final GcTrigger trigger;
         private final long startNanos = executors.nanoTime();
         private final AtomicBoolean closed = new AtomicBoolean();
         private boolean isComplete;
 
-        private Run(GarbageCollector collector, GcTrigger trigger) {
+        private Run(NodeRepo repo, GarbageCollector collector, GcTrigger trigger) {
+            this.repo = repo;
             this.collector = collector;
             this.trigger = trigger;
         }
@@ -101,6 +106,11 @@ final class GcRunner {
             }
             try {
                 collector.close();
+                if (!isComplete && trigger == GcTrigger.OPERATOR) {
+                    lane.schedule(
+                            SHUTDOWN_TIME,
+                            () -> ifIdle(() -> repo.blocks().garbage().sweptTo(null)));
+                }
                 status.ended(trigger, collector, Duration.ofNanos(executors.nanoTime() - startNanos), isComplete);
             } finally {
                 turn.release();
@@ -126,7 +136,8 @@ final class GcRunner {
             marker.alsoMarking(visitor -> awaited.forEachBlock(repo, visitor));
         }
         status.started();
-        return new Run(new GarbageCollector(repo.blocks(), marker, skip), trigger);
+        GarbageCollector collector = new GarbageCollector(repo.blocks(), marker, skip);
+        return new Run(repo, trigger == GcTrigger.RESUMED ? collector.resuming() : collector, trigger);
     }
 
     /** See {@link SingleBlockRemoval#remove}. */
@@ -139,18 +150,18 @@ final class GcRunner {
             return removal.remove(repo.blocks(), marker(repo), cid);
         } finally {
             try {
-                forgetting = lane.schedule(MARKS_RETENTION, this::forgetMarks);
+                forgetting = lane.schedule(MARKS_RETENTION, () -> ifIdle(removal::forgetMarks));
             } finally {
                 turn.release();
             }
         }
     }
 
-    /** Whoever has the turn instead drops the marks or schedules this again. */
-    private void forgetMarks() {
+    /** Whoever has the turn instead does the same or schedules it again. */
+    private void ifIdle(Runnable cleanup) {
         if (turn.tryAcquire()) {
             try {
-                removal.forgetMarks();
+                cleanup.run();
             } finally {
                 turn.release();
             }

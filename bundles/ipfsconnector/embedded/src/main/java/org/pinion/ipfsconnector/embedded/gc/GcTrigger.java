@@ -22,7 +22,9 @@ enum GcTrigger {
     /** The blocks have reached the watermark. */
     WATERMARK,
     /** A write did not fit. */
-    FULL;
+    FULL,
+    /** A restart has interrupted the collection of a large store. */
+    RESUMED;
 
     /** The name in metrics, events and JSON. */
     String text() {

@@ -14,6 +14,7 @@
 package org.pinion.ipfsconnector.embedded.gc;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -30,7 +31,7 @@ import org.pinion.spi.ErrorCode;
 /**
  * The mark phase of one garbage collection. It marks the blocks of pins and those that running adds and pins hold. The
  * filter then receives every new hold, so it contains all blocks that must stay for as long as {@link
- * GcHolds#isMarking} is true. For one thread.
+ * GcHolds#isMarking} is true. In a large store the pins are not walked: the sweep looks each block up in their index. For one thread.
  */
 public final class LiveBlockMarker {
     /** Damaged blocks that a collection fetches for their links; the repair of their pins fetches the rest. */
@@ -45,10 +46,12 @@ public final class LiveBlockMarker {
     private int fetchesLeft = MAX_FETCHES;
     private @Nullable String obstacle;
     private boolean markedOthers;
+    private boolean usesIndex;
 
     /**
      * The time and memory that a collection may use.
      *
+     * @param timeout does not apply to a collection that uses the index
      * @param markBits the maximum size of the mark filter, in bits
      */
     public record Limits(LongSupplier nanoTime, Duration timeout, long markBits) {}
@@ -72,9 +75,28 @@ public final class LiveBlockMarker {
         return this;
     }
 
+    /** Leaves the pins to {@link #withoutPin} if the store is large and their index is complete, and returns whether it does. */
+    boolean preferIndex() {
+        // Only a walk ends the problems of a missing codec and of unreadable pins.
+        usesIndex = MarkFilter.isLarge(store.count(), limits.markBits())
+                && health.index().isComplete()
+                && !health.needsWalk();
+        return usesIndex;
+    }
+
+    /** Those of the unmarked blocks that no pin contains; null if there is an {@link #obstacle}. */
+    @Nullable
+    List<Cid> withoutPin(List<Cid> unmarked) {
+        List<Cid> unpinned = usesIndex ? health.index().withoutPin(unmarked) : unmarked;
+        if (unpinned == null) {
+            obstacle = "the blocks of a pin are being indexed; try again";
+        }
+        return unpinned;
+    }
+
     /** The number of passes that the store needs now. */
     int passes() {
-        return MarkFilter.passes(store.count(), limits.markBits());
+        return usesIndex ? 1 : MarkFilter.passes(store.count(), limits.markBits());
     }
 
     /**
@@ -93,7 +115,9 @@ public final class LiveBlockMarker {
                 filter.add(cid.multihash());
             };
             otherBlocks.accept(visitor.andThen(cid -> markedOthers = true));
-            markPins(new PinScan(store, visitor).skippingRawBlocks().fetching(this::fetch));
+            if (!usesIndex) {
+                markPins(new PinScan(store, visitor).skippingRawBlocks().fetching(this::fetch));
+            }
             isComplete = obstacle == null;
             return isComplete ? filter : null;
         } finally {
@@ -144,7 +168,8 @@ public final class LiveBlockMarker {
         if (Thread.currentThread().isInterrupted()) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "the garbage collection was stopped; run it again");
         }
-        if (limits.nanoTime().getAsLong() - startNanos > limits.timeout().toNanos()) {
+        if (!usesIndex
+                && limits.nanoTime().getAsLong() - startNanos > limits.timeout().toNanos()) {
             throw new ClusterException(
                     ErrorCode.TIMEOUT,
                     "the garbage collection took longer than ipfs_connector.embedded.repogc_timeout and was stopped");

@@ -46,6 +46,11 @@ final class SpaceRecovery {
 
     /** Returns whether it freed enough space to be worth its cost. */
     boolean run(NodeRepo repo, GcTrigger trigger) {
+        if (trigger == GcTrigger.RESUMED) {
+            // A part of a collection does not show that the trash has to go.
+            return collect(repo, trigger).obstacle() == null;
+        }
+
         Blockstore store = repo.blocks();
         long freed = 0;
         for (int releases = 0; ; releases++) {

@@ -51,7 +51,7 @@ final class GroupSync {
         }
         for (List<CompletableFuture<Void>> group = take(); !group.isEmpty(); group = take()) {
             try {
-                datastore.sync(MAX_DELAY);
+                datastore.syncLogged(MAX_DELAY);
                 group.forEach(each -> each.complete(null));
             } catch (RuntimeException failure) {
                 group.forEach(each -> each.completeExceptionally(ClusterException.of(failure)));

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -45,6 +46,9 @@ public final class BlockIndex {
 
     private final Datastore datastore;
     private final BlockLists lists;
+    /** Counts the pins that became unlisted or listed, before their writes. */
+    private final AtomicLong coverageChanges = new AtomicLong();
+
     private volatile boolean built;
     private volatile @Nullable Cid builtUpTo;
     private volatile boolean mayHaveUnlisted;
@@ -120,9 +124,11 @@ public final class BlockIndex {
     /** Adds the change that records whether the blocks of a pin remain to be listed. */
     void stageUnlisted(WriteBatch batch, Cid root, boolean isUnlisted) {
         if (isUnlisted) {
+            coverageChanges.incrementAndGet();
             mayHaveUnlisted = true;
             batch.put(Space.NODE, NodeIndexRows.unlisted(root), NodeRows.NOTHING);
         } else if (mayHaveUnlisted && mayBeUnlisted(root)) {
+            coverageChanges.incrementAndGet();
             batch.delete(Space.NODE, NodeIndexRows.unlisted(root));
         }
     }
@@ -150,6 +156,24 @@ public final class BlockIndex {
     /** Whether the index covers every pin. Ask before a lookup, because the build may end during it. */
     public boolean isComplete() {
         return built && !(mayHaveUnlisted && hasUnlisted());
+    }
+
+    /**
+     * Those of the blocks that no pin contains, other than one that is written meanwhile after a walk.
+     *
+     * @return null if the index did not cover every pin throughout
+     * @throws ClusterException {@code UNAVAILABLE} if rows are unreadable
+     */
+    public @Nullable List<Cid> withoutPin(List<Cid> rawBlocks) {
+        long before = coverageChanges.get();
+        if (!isComplete()) {
+            return null;
+        }
+
+        List<Cid> unpinned = rawBlocks.stream()
+                .filter(block -> findPin(block, root -> true).isEmpty())
+                .toList();
+        return isComplete() && coverageChanges.get() == before ? unpinned : null;
     }
 
     /** Whether the blocks of a pin can be named without reading them. */

@@ -79,6 +79,21 @@ public final class PinHealth {
         return status;
     }
 
+    public BlockIndex index() {
+        return pins.index();
+    }
+
+    /** Whether a failed disk or a missing file may be all that keeps a CID from being pinned. */
+    public boolean isUnavailable(Cid cid) {
+        if (damage.disks().revision() == 0) {
+            return false;
+        }
+
+        return damage.disks().hasLost(cid.multihash())
+                || (isDamaged(cid, false, MAX_STATUS_BLOCKS)
+                        && (!damage.suggestsCorruption() || damage.disks().hasLostAny()));
+    }
+
     /** The pins of those kinds that are not known to be damaged. */
     public Cursor<IpfsPin> list(Set<IpfsPinStatus> kinds) {
         return pins.list(kinds).filter(pin -> !damage.hasPin(pin.cid()));
@@ -225,6 +240,11 @@ public final class PinHealth {
                 codecFaults.remove(cid);
             }
         });
+    }
+
+    /** Whether a problem stands that only {@link #scanAll} ends. Never blocks. */
+    public boolean needsWalk() {
+        return unreadableSince != null || !codecFaults.isEmpty();
     }
 
     /** The problems of damaged, unsupported and unreadable pins. Never blocks. */

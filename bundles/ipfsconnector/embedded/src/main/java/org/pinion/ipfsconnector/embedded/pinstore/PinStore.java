@@ -13,6 +13,7 @@
  */
 package org.pinion.ipfsconnector.embedded.pinstore;
 
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Map;
@@ -121,7 +122,7 @@ public final class PinStore {
     void awaitDurable(Cid cid) {
         if (unsynced.containsKey(cid)) {
             Runnable synced = beforeSync(cid);
-            datastore.sync();
+            datastore.syncLogged(Duration.ZERO);
             synced.run();
         }
     }

@@ -33,6 +33,7 @@ import org.pinion.ipfsconnector.embedded.pinstore.PinScan;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
@@ -61,6 +62,7 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
     private static final Duration DEBOUNCE = Duration.ofMillis(100);
 
     private static final Backoff BACKOFF = new Backoff(DEBOUNCE.multipliedBy(2), Duration.ofMinutes(5));
+    private static final Duration MIN_RELEASE_PAUSE = Duration.ofSeconds(5);
     private static final Duration TRACKER_TIMEOUT = Duration.ofSeconds(10);
 
     private final Supplier<@Nullable NodeRepo> repos;
@@ -69,6 +71,8 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
     private final Workers workers;
     private final Job audits;
     private final Job repairs;
+    private final Job releases;
+    private final Executors executors;
     private final Semaphore notifications = new Semaphore(MAX_NOTIFICATIONS);
 
     // the steps of each job since the damage last changed
@@ -77,6 +81,9 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
 
     /** Whether the tracker may have missed a damaged pin. */
     private final AtomicBoolean trackerBehind = new AtomicBoolean();
+
+    /** Whether a pass over the recovered blocks is due anyway. */
+    private final AtomicBoolean releasing = new AtomicBoolean();
 
     // owned by the lane
     private final Set<Cid> repairing = new HashSet<>();
@@ -98,6 +105,10 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
                 .on(lane)
                 .debounce(DEBOUNCE)
                 .build(this::repairStep);
+        this.executors = executors;
+        releases = Job.define("ipfs.recovered-blocks", JobScope.EVERY_PEER, parts, executors)
+                .debounce(DEBOUNCE)
+                .build(this::releaseStep);
     }
 
     /** Resumes the repairs of a repository that was just opened. */
@@ -146,11 +157,30 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
         repairAttempts.set(0);
         audits.wake();
         repairs.wake();
+        if (!releasing.getAndSet(true)) {
+            releases.wake();
+        }
     }
 
     private @Nullable NodeRepo damagedRepo() {
         NodeRepo repo = repos.get();
         return repo != null && (repo.damage().exists() || repo.damage().isUnlocated()) ? repo : null;
+    }
+
+    /** The pins of recovered blocks may return at any time, so the passes go on, in a twentieth of the time. */
+    private Next releaseStep(JobRun run) {
+        releasing.set(false);
+        NodeRepo repo = repos.get();
+        if (repo == null
+                || !(repo.datastore() instanceof RecoveredBlocks.Source source)
+                || source.recovered().count() == 0) {
+            return Next.IDLE;
+        }
+
+        releasing.set(true);
+        long began = executors.nanoTime();
+        new RecoveredBlockRelease(repo, source.recovered()).releasePinned();
+        return Next.after(MIN_RELEASE_PAUSE.plusNanos(20 * (executors.nanoTime() - began)));
     }
 
     private Next auditStep(JobRun run) {
@@ -273,6 +303,7 @@ public final class DamageJobs implements DamageRegistry.Listener, AutoCloseable 
     public void close() {
         audits.close();
         repairs.close();
+        releases.close();
         lane.close();
         workers.close();
     }

@@ -13,6 +13,7 @@
  */
 package org.pinion.ipfsconnector.embedded.rows;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
@@ -130,7 +131,7 @@ public final class StoredKeySet {
             unwritten.remove(key);
         }
         if (unsynced) {
-            datastore.sync();
+            datastore.syncLogged(Duration.ZERO);
             unsynced = false;
         }
     }

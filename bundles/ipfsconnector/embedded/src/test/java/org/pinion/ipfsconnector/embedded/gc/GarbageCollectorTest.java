@@ -145,10 +145,11 @@ class GarbageCollectorTest {
     }
 
     @Test
-    void aStoreThatIsTooLargeForOneFilterIsCollectedInPasses() throws Exception {
+    void aLargeStoreWhosePinsAreNotIndexedIsCollectedInPasses() throws Exception {
         List<Block> pinned = TestNode.deepFile(2, 60_000);
         node.pin(put(pinned));
         List<Block> garbage = garbage();
+        TestStores.startEarlierRelease(store);
         Blockstore blocks = TestStores.blocks(store, System::nanoTime);
         assertThat(MarkFilter.passes(blocks.count(), 4096)).isGreaterThan(4);
 

@@ -13,8 +13,11 @@
  */
 package org.pinion.ipfsconnector.embedded.disks;
 
-/** A node whose configured limit can keep it from filling its disks. */
-public interface StorageMax {
+/** What the commands for disks need of the embedded node. */
+public interface NodeStorage {
     /** The setting {@code storage_max}; the maximum for {@code auto}. */
     long storageMaxBytes();
+
+    /** Gives up the recovered blocks that no pin needs, and returns the report. It may have to read them all. */
+    String releaseRecovered();
 }

@@ -1,0 +1,141 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.datastore.rocksdb;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Datastore.Durability;
+import org.pinion.spi.datastore.Datastore.Row;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.RecoveredBlocks;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
+
+/**
+ * The rows of {@code META} that protect recovered blocks. Thread-safe.
+ *
+ * <pre>
+ * store/recovered/  key of a block   nothing
+ * store/recovered                    the number of those rows
+ * </pre>
+ */
+final class RecoveredRows implements RecoveredBlocks {
+    private static final byte[] COUNT = PackRows.ascii("store/recovered");
+    private static final byte[] KEYS = PackRows.ascii("store/recovered/");
+    private static final byte[] KEYS_END = PackRows.ascii("store/recovered0");
+
+    private final SegmentCatalog catalog;
+    private final LongSupplier discarding;
+    private volatile long count;
+
+    /** {@code discarding} does {@link #discardSetAside}. */
+    RecoveredRows(SegmentCatalog catalog, LongSupplier discarding) {
+        this.catalog = catalog;
+        this.discarding = discarding;
+        long stored = PackRows.numberAt(catalog.rows(), COUNT, -1);
+        count = stored < 0 ? count(catalog.rows()) : stored;
+    }
+
+    private static byte[] row(byte[] key) {
+        return ByteBuffer.allocate(KEYS.length + key.length).put(KEYS).put(key).array();
+    }
+
+    private static Cursor<Row> scan(Datastore rows, byte[] from) {
+        return CorruptDataException.skipIn(rows.scan(Space.META, row(from), KEYS_END));
+    }
+
+    private static long count(Datastore rows) {
+        long count = 0;
+        try (Cursor<Row> all = scan(rows, new byte[0])) {
+            while (all.next() != null) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /** Protects a block in a closed store, which then needs {@link #forgetCount}. */
+    static void put(WriteBatch batch, byte[] key) {
+        batch.put(Space.META, row(key), new byte[0]);
+    }
+
+    /** Has the next opening count the rows. */
+    static void forgetCount(WriteBatch batch) {
+        batch.delete(Space.META, COUNT);
+    }
+
+    @Override
+    public long count() {
+        return count;
+    }
+
+    @Override
+    public boolean contains(byte[] key) {
+        try {
+            return count > 0 && catalog.rows().contains(Space.META, row(key));
+        } catch (CorruptDataException e) {
+            return true;
+        }
+    }
+
+    @Override
+    public List<byte[]> page(byte[] from, int limit) {
+        return scan(catalog.rows(), from)
+                .map(row -> Arrays.copyOfRange(row.key(), KEYS.length, row.key().length))
+                .take(limit);
+    }
+
+    /** Commits an edit together with the protection of blocks. */
+    void protect(IndexEdit edit, List<byte[]> keys) {
+        List<byte[]> added = distinct(keys).filter(key -> !contains(key)).toList();
+        added.forEach(key -> put(edit.batch(), key));
+        commit(edit, count + added.size());
+    }
+
+    @Override
+    public void release(List<byte[]> keys) {
+        try (IndexEdit edit = new IndexEdit(catalog, Purpose.MAKING_ROOM)) {
+            List<byte[]> removed = distinct(keys).filter(this::contains).toList();
+            if (!removed.isEmpty()) {
+                removed.forEach(key -> edit.batch().delete(Space.META, row(key)));
+                commit(edit, count - removed.size());
+            }
+        }
+    }
+
+    private static Stream<byte[]> distinct(List<byte[]> keys) {
+        Set<byte[]> distinct = new TreeSet<>(Arrays::compareUnsigned);
+        distinct.addAll(keys);
+        return distinct.stream();
+    }
+
+    private void commit(IndexEdit edit, long newCount) {
+        edit.batch().put(Space.META, COUNT, PackRows.number(newCount));
+        edit.commit(Durability.LATER);
+        count = newCount;
+    }
+
+    @Override
+    public long discardSetAside() {
+        return discarding.getAsLong();
+    }
+}
