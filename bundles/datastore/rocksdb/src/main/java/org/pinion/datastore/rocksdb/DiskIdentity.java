@@ -63,13 +63,19 @@ record DiskIdentity(long id, String store) {
         }
     }
 
-    /** The configured disks that can be read and belong to no other store, by their IDs. It needs no row of the store. */
+    /** The configured disks that can be read and name a store, by their IDs. It needs no row of that store. */
     static Map<Long, Path> disksOf(Path store, Settings settings) {
+        return disksOf(store, settings, false);
+    }
+
+    /** With {@code orphans}, also those that name a store which is gone. Only an operator can know that they are this one's. */
+    static Map<Long, Path> disksOf(Path store, Settings settings, boolean orphans) {
+        Path own = DiskSet.normalized(store);
         Map<Long, Path> disks = new HashMap<>();
         for (DiskSetting setting : settings.disks()) {
             try {
                 DiskIdentity identity = read(setting.folder());
-                if (identity != null && !identity.isUsedByOtherThan(DiskSet.normalized(store))) {
+                if (identity != null && (orphans ? !identity.isUsedByOtherThan(own) : identity.names(own))) {
                     disks.put(identity.id(), DiskSet.normalized(setting.folder()));
                 }
             } catch (IOException e) {

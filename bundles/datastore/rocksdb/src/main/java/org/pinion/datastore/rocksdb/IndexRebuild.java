@@ -37,7 +37,7 @@ final class IndexRebuild {
     static List<String> run(Path folder, Settings settings, Consumer<String> progress) {
         try (PackingStore store = PackingStore.open(folder, settings, Runnable::run)) {
             BlockFiles files = store.disks();
-            files.diskSet().adopt(DiskIdentity.disksOf(folder, settings));
+            files.diskSet().adopt(DiskIdentity.disksOf(folder, settings, true));
             for (Segment segment : files.catalog().all()) {
                 if (segment.setAside() > 0 && segment.isDescribed()) {
                     // The read errors may have passed.
