@@ -35,6 +35,8 @@ import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.MemberAgreement;
+import org.pinion.toolkit.internal.RemovalState;
 import org.pinion.toolkit.query.PeerOutcome;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
@@ -50,32 +52,43 @@ final class RemovalCatchUp {
     private final Executors executors;
     private final Part<Quorum> quorum;
     private final Part<PinState> state;
+    private final Part<RemovalState> removals;
+    private final Part<MemberAgreement> agreement;
     private final Queries queries;
 
-    /** The pin that a peer has written last, as its pin set has it now; {@code cid} is null if it has written none. */
+    /** The pin that a peer has written last, as its pin set has it now; {@code cid} is null if it has written none. {@code removals} is its {@link RemovalState#digest}. */
     private record LastWrite(
             @DocumentField(optional = true) @Nullable Cid cid,
             boolean pinned,
             List<PeerId> allocations,
-            @DocumentField(optional = true) @Nullable Long second) {}
+            @DocumentField(optional = true) @Nullable Long second,
+            @DocumentField(optional = true) @Nullable String removals) {}
 
     RemovalCatchUp(LocalPeer peer, ConsensusGateway gateway) {
         self = peer.id();
         executors = peer.executors();
         quorum = peer.part(Quorum.class);
         state = peer.part(PinState.class);
+        removals = peer.part(RemovalState.class);
+        agreement = peer.part(MemberAgreement.class);
         queries = new Queries(peer.parts());
         queries.answer(
-                LAST_WRITE, (caller, request) -> describe(gateway.lastWritten().orElse(null)));
+                LAST_WRITE,
+                (caller, request) -> describe(
+                        gateway.lastWritten().orElse(null),
+                        Optional.ofNullable(removals.now())
+                                .map(RemovalState::digest)
+                                .orElse(null)));
     }
 
-    private LastWrite describe(@Nullable Cid cid) {
+    private LastWrite describe(@Nullable Cid cid, @Nullable String digest) {
         Optional<Pin> pin = cid == null ? Optional.empty() : state.get().get(cid);
         return new LastWrite(
                 cid,
                 pin.isPresent(),
                 pin.map(Pin::allocations).orElse(List.of()),
-                pin.map(Pin::timestamp).map(Instant::getEpochSecond).orElse(null));
+                pin.map(Pin::timestamp).map(Instant::getEpochSecond).orElse(null),
+                digest);
     }
 
     /** Under Raft, waits for every committed write. */
@@ -112,12 +125,24 @@ final class RemovalCatchUp {
                     // A busy peer is always one write ahead, so that write gets time to arrive.
                     pause.accept(POLL);
                     return outcome.response()
-                            .map(last -> last.equals(describe(last.cid())))
+                            .map(last -> last.equals(describe(last.cid(), last.removals()))
+                                    && owesNoPins(peer, last.removals()))
                             .orElse(!outcome.isUnknown());
                 },
                 pause,
                 "the latest writes of " + peer
                         + " are not confirmed here. Send writes to other peers and run the removal again; --force gives those writes up");
+    }
+
+    /** Only the peer that has passed on the unpins of an earlier removed one can undo them, so it has to do that first. */
+    private boolean owesNoPins(PeerId peer, @Nullable String digest) {
+        RemovalState own = removals.now();
+        MemberAgreement members = agreement.now();
+        return digest == null
+                || own == null
+                || members == null
+                || members.offeredBy(peer).isEmpty()
+                || own.agreesWith(digest);
     }
 
     private void await(BooleanSupplier caughtUp, Consumer<Duration> pause, String advice) {
