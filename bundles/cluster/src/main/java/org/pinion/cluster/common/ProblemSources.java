@@ -95,7 +95,9 @@ public final class ProblemSources {
                 }
             }
         }
-        SpaceProblems.reduce(all);
+        if (all.size() > 1) {
+            SpaceProblems.reduce(all);
+        }
         all.sort(Comparator.comparing(Problem::since));
         return all;
     }

@@ -15,13 +15,13 @@ package org.pinion.config.load;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.features.FeatureChoice;
 import org.pinion.config.file.PeerPaths;
@@ -29,6 +29,7 @@ import org.pinion.config.listeners.ListenAddresses;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.EnvironmentReader;
 import org.pinion.config.schema.Schema;
+import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SectionNames;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
@@ -100,8 +101,25 @@ public final class ComponentSelection {
     }
 
     private boolean uses(String label) {
-        return label.equals("cluster")
-                || active.values().stream().anyMatch(section -> section.label().equals(label));
+        return label.equals("cluster") || pidOf(label).isPresent();
+    }
+
+    private Optional<String> pidOf(String label) {
+        for (ActiveSection section : active.values()) {
+            if (section.label().equals(label)) {
+                return Optional.of(section.pid());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasActive(String type) {
+        for (ActiveSection section : active.values()) {
+            if (section.type().equals(type)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The sections that run, by PID. */
@@ -141,12 +159,13 @@ public final class ComponentSelection {
         connector();
         addRemainingSections();
         selectFeatures();
-        loaded.schema().sections().stream()
-                .filter(section -> Schema.runsByDefault(section.type(), section.name())
-                        && !features().lacks(section.label()))
-                .forEach(section -> add(section.label()));
-        if (active.values().stream().noneMatch(section -> section.type().equals("informer"))
-                && !loaded.isFaulty("informer")) {
+        for (Section section : loaded.schema().sections()) {
+            if (Schema.runsByDefault(section.type(), section.name())
+                    && !features().lacks(section.label())) {
+                add(section.label());
+            }
+        }
+        if (!hasActive("informer") && !loaded.isFaulty("informer")) {
             faults.add(loaded.origin() + ": informer: no component, must be at least one, for example tags"
                     + " (error starting cluster: no informers are passed)");
         }
@@ -326,10 +345,7 @@ public final class ComponentSelection {
     private void addRemainingSections() {
         for (String type : Schema.TYPES) {
             for (String label : loaded.present(type)) {
-                if (Schema.MANY.contains(type)
-                        || (!PREFERRED.contains(label)
-                                && active.values().stream()
-                                        .noneMatch(other -> other.type().equals(type)))) {
+                if (Schema.MANY.contains(type) || (!PREFERRED.contains(label) && !hasActive(type))) {
                     add(label);
                 }
                 note(label);
@@ -338,10 +354,7 @@ public final class ComponentSelection {
     }
 
     private void note(String label) {
-        Optional<String> pid = active.values().stream()
-                .filter(section -> section.label().equals(label))
-                .map(ActiveSection::pid)
-                .findFirst();
+        Optional<String> pid = pidOf(label);
         String origin = loaded.origin() + ": ";
         if (loaded.unknown().containsKey(label)) {
             loaded.notes()
@@ -359,10 +372,9 @@ public final class ComponentSelection {
 
     /** Uses the validated values if the section has a schema, and its JSON otherwise. */
     private ActiveSection add(String label, SettingValues values, Map<?, ?> json) {
-        ActiveSection section = loaded.schema()
-                .find(label)
-                .map(schema -> ActiveSection.of(schema, values))
-                .orElseGet(() -> ActiveSection.ofUnknown(label, json));
+        Optional<Section> schema = loaded.schema().find(label);
+        ActiveSection section =
+                schema.isPresent() ? ActiveSection.of(schema.get(), values) : ActiveSection.ofUnknown(label, json);
         active.put(section.pid(), section);
         return section;
     }
@@ -381,9 +393,13 @@ public final class ComponentSelection {
     }
 
     private Map<String, String> findNeeded() {
-        return active.values().stream()
-                .filter(section -> !Schema.MANY.contains(section.type()))
-                .collect(Collectors.toMap(ActiveSection::label, ActiveSection::pid));
+        Map<String, String> pids = new HashMap<>();
+        for (ActiveSection section : active.values()) {
+            if (!Schema.MANY.contains(section.type())) {
+                pids.put(section.label(), section.pid());
+            }
+        }
+        return pids;
     }
 
     private List<Listener> findListeners() {
@@ -391,16 +407,16 @@ public final class ComponentSelection {
         if (!loaded.isFaulty("cluster")) {
             addListeners(listeners, "cluster", loaded.values("cluster").texts("listen_multiaddress"));
         }
-        active.values().stream()
-                .filter(section ->
-                        !loaded.isFaulty(section.label()) && !features().lacks(section.label()))
-                .forEach(section -> {
-                    for (String key : listenerProperties(section.label())) {
-                        if (section.properties().get(key) instanceof String[] addresses) {
-                            addListeners(listeners, section.label(), List.of(addresses));
-                        }
-                    }
-                });
+        for (ActiveSection section : active.values()) {
+            if (loaded.isFaulty(section.label()) || features().lacks(section.label())) {
+                continue;
+            }
+            for (String key : listenerProperties(section.label())) {
+                if (section.properties().get(key) instanceof String[] addresses) {
+                    addListeners(listeners, section.label(), List.of(addresses));
+                }
+            }
+        }
         return listeners;
     }
 

@@ -16,7 +16,6 @@ package org.pinion.datastore.rocksdb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.StoreDisks.Disk;
 import org.pinion.spi.datastore.StoreDisks.State;
@@ -47,11 +46,13 @@ final class DiskReport {
     }
 
     List<Problem> problems() {
-        String failures = store.disks().disks().stream()
-                .filter(disk -> disk.state() == State.FAILED)
-                .limit(MAX_NAMED)
-                .map(disk -> "the disk " + disk.folder() + " has failed: " + disk.failure())
-                .collect(Collectors.joining("; "));
+        List<String> named = new ArrayList<>();
+        for (Disk disk : store.disks().disks()) {
+            if (disk.state() == State.FAILED && named.size() < MAX_NAMED) {
+                named.add("the disk " + disk.folder() + " has failed: " + disk.failure());
+            }
+        }
+        String failures = String.join("; ", named);
         String files = store.missingFiles();
         String move = store.moveFailure();
         List<Problem> all = new ArrayList<>(

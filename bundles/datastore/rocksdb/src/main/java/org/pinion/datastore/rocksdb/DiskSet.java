@@ -212,7 +212,9 @@ final class DiskSet {
 
         // A new disk is ready before the old ones stop taking blocks.
         attach(byFolder, folder -> true);
-        known.keySet().forEach(this::probe);
+        for (long id : known.keySet()) {
+            probe(id);
+        }
         catalog.lock();
         try {
             switchTo(byFolder, storing);
@@ -231,7 +233,9 @@ final class DiskSet {
             BlockDisk next = withSettings(disk);
             changed.add(next.isLeaving() ? changed.size() : 0, next);
         }
-        changed.forEach(disk -> disks.put(disk.id(), disk));
+        for (BlockDisk disk : changed) {
+            disks.put(disk.id(), disk);
+        }
     }
 
     private BlockDisk withSettings(BlockDisk disk) {
