@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.datastore.rocksdb-engine</artifactId>
     </dependency>
     <dependency>

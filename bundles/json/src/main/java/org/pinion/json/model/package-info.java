@@ -13,7 +13,7 @@
  */
 /** The responses of the routes that bundles contribute, with one package for each feature. A record gives the JSON, the OpenAPI schema and the Java client's type. Later releases add components, so only Pinion constructs them. */
 @Export
-@Version("1.1.0")
+@Version("1.0.0")
 @NullMarked
 package org.pinion.json.model;
 

@@ -49,7 +49,7 @@ class CommandConventionTest {
             Map.entry("config", "get unset diff"),
             Map.entry("contexts", "use"),
             Map.entry("denylist", "check"),
-            Map.entry("disks", "drain"),
+            Map.entry("disks", "drain release"),
             Map.entry("failures", "retry"),
             Map.entry("guards", "off"),
             Map.entry("health", "alerts bandwidth cluster components graph metrics raft"),

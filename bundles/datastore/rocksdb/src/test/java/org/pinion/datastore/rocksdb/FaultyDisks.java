@@ -27,11 +27,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.pinion.common.StoreMonitor;
 import org.pinion.exec.ExecutorsComponent;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.spi.datastore.StoreFolder;
-import org.pinion.spi.datastore.StoreMonitor;
 import org.pinion.spi.exec.Call;
 import org.pinion.spi.exec.Workers;
 

@@ -24,10 +24,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.common.StoreMonitor;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.datastore.FreeSpace;
 import org.pinion.spi.datastore.StoreFaults;
-import org.pinion.spi.datastore.StoreMonitor;
 import org.pinion.spi.health.Problem;
 
 class StoreMonitorTest {

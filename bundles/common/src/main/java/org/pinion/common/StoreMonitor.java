@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.spi.datastore;
+package org.pinion.common;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.FreeSpace;
+import org.pinion.spi.datastore.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.LastingProblem;
@@ -122,7 +125,8 @@ public final class StoreMonitor implements ProblemSource, Restartable, AutoClose
             FreeSpace.Room room = space.look();
             DurableFiles.replace(file, out -> out.write(0));
             Files.delete(file);
-            return room.free() > Purpose.MAKING_ROOM.leaves(room.reserve());
+            // Below this, not even an unpin is written.
+            return room.free() > room.reserve() / 4;
         } catch (IOException | ClusterException e) {
             return false;
         }
