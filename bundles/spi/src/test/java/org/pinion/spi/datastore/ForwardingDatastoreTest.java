@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,6 +28,8 @@ import org.pinion.spi.flow.Cursor;
 
 class ForwardingDatastoreTest {
     private static final Map<Class<?>, Object> VALUES = Map.of(
+            Duration.class,
+            Duration.ofMillis(5),
             Space.class,
             Space.INDEX,
             byte[].class,
@@ -58,7 +61,9 @@ class ForwardingDatastoreTest {
                     Arrays.stream(method.getParameterTypes()).map(VALUES::get).toArray();
             calls.clear();
             assertThat(method.invoke(forwarding, arguments)).isEqualTo(VALUES.get(method.getReturnType()));
-            List<Object> expected = new ArrayList<>(List.of(method.getName()));
+            // A subclass that is older than syncLogged relies on seeing every sync.
+            String name = method.getName().equals("syncLogged") ? "sync" : method.getName();
+            List<Object> expected = new ArrayList<>(List.of(name));
             expected.addAll(Arrays.asList(arguments));
             assertThat(calls).isEqualTo(expected);
         }
