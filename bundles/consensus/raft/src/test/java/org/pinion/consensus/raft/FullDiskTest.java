@@ -122,6 +122,60 @@ class FullDiskTest {
     }
 
     @Test
+    void anEngineWhoseDatastoreIsClosedWhileEntriesWaitReleasesItsFolderAndReplaysThem() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer leader = cluster.start("leader");
+            TestPeer peer = cluster.start("full");
+            peer.beforeWrite(() -> {
+                Await.until("the engine waits for its writer", Duration.ofSeconds(30), FullDiskTest::ending, () -> "");
+                peer.store().close();
+            });
+            for (int i = 0; i < 3; i++) {
+                TestCluster.join(leader.consensus().logPin(large(i)).toCompletableFuture());
+            }
+            peer.close();
+
+            TestPeer again = cluster.start("full");
+            Await.until(
+                    "the entries are replayed",
+                    TestPins.PATIENCE,
+                    () -> again.pins().size() == 3 ? "" : "not yet",
+                    () -> "");
+        }
+    }
+
+    @Test
+    void aSnapshotWhoseDatastoreIsClosedUnderItIsInstalledAtTheNextStart() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            cluster.set("snapshot.threshold", 20L);
+            cluster.set("trailing.logs", 5L);
+            TestPeer leader = cluster.start("leader");
+            cluster.start("other");
+            cluster.start("away").close();
+            // Ratis purges only whole segments, and no fewer than 1,024 entries.
+            for (int i = 0; i < 1100; i++) {
+                TestCluster.join(leader.consensus().logPin(large(i)).toCompletableFuture());
+            }
+            TestPeer peer = cluster.startWithoutWaiting("away");
+            CompletableFuture<Void> installing = new CompletableFuture<>();
+            peer.beforeWrite(() -> {
+                if (StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getMethodName().equals("reinitialize")))) {
+                    installing.complete(null);
+                    Await.until(
+                            "the engine waits for its writer", Duration.ofSeconds(30), FullDiskTest::ending, () -> "");
+                    peer.store().close();
+                }
+            });
+            TestCluster.join(installing);
+            peer.close();
+
+            assertThat(cluster.start("away").pins().size()).isEqualTo(1100);
+        }
+    }
+
+    @Test
     void anEngineEndsAlsoWithoutRoomForItsLastSnapshot() {
         try (TestCluster cluster = new TestCluster(folder)) {
             TestPeer peer = cluster.start("full");

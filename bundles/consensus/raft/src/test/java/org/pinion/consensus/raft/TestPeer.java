@@ -211,7 +211,7 @@ final class TestPeer implements AutoCloseable {
         return consensus;
     }
 
-    Datastore store() {
+    OpenDatastore store() {
         return store;
     }
 

@@ -51,6 +51,7 @@ import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DurableFiles;
@@ -168,7 +169,17 @@ public final class PinStateMachine extends BaseStateMachine {
     /** Installs a snapshot that was received from the leader. */
     @Override
     public void reinitialize() throws IOException {
-        getLifeCycle().startAndTransition(this::load, IOException.class);
+        try {
+            getLifeCycle().startAndTransition(this::load, IOException.class);
+        } catch (ClusterException e) {
+            giveUpIfStopping(e);
+            // Ratis stops only once it has reached the snapshot. The file stays, and is installed at the next start.
+            snapshot = LazySnapshot.filesIn(folder).stream()
+                    .map(LazySnapshot::termIndex)
+                    .filter(Objects::nonNull)
+                    .max(TermIndex::compareTo)
+                    .orElseThrow(() -> e);
+        }
     }
 
     /** A cleaned founder among several must not claim the initial state, or it would never get the one that another has imported. */
@@ -223,8 +234,12 @@ public final class PinStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         TermIndex last = TermIndex.valueOf(entry);
-        ByteBuffer data = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-        startFromNothing(last);
+        applyEntry(last, () -> applyCommand(entry.getStateMachineLogEntry(), last));
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    private void applyCommand(StateMachineLogEntryProto entry, TermIndex last) {
+        ByteBuffer data = entry.getLogData().asReadOnlyByteBuffer();
         if (RecordCommand.isEntry(data)) {
             WriteBatch batch = new WriteBatch();
             PinStorage.applied(batch, last);
@@ -232,10 +247,8 @@ public final class PinStateMachine extends BaseStateMachine {
         } else {
             List<PinCommand> changes = PinCommand.decode(data);
             applyPins(changes, last);
-            observer.entryApplied(requestId(entry.getStateMachineLogEntry()), last.getIndex(), changes);
+            observer.entryApplied(requestId(entry), last.getIndex(), changes);
         }
-        reached(last);
-        return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     private static RequestId requestId(StateMachineLogEntryProto entry) {
@@ -262,17 +275,38 @@ public final class PinStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        TermIndex last = TermIndex.valueOf(term, index);
-        startFromNothing(last);
-        reached(last);
+        applyEntry(TermIndex.valueOf(term, index), () -> {});
     }
 
-    private void reached(TermIndex last) {
+    private void applyEntry(TermIndex last, Runnable command) {
         if (givenUp) {
+            return;
+        }
+        try {
+            startFromNothing(last);
+            command.run();
+        } catch (ClusterException e) {
+            giveUpIfStopping(e);
             return;
         }
         updateLastAppliedTermIndex(last);
         applied.advance(last.getIndex());
+    }
+
+    /**
+     * Ratis loops and keeps its folder locked if it sees a failure during shutdown. A datastore that is being reopened fails just before
+     * that begins. Any other failure is thrown, and stops the engine.
+     */
+    private void giveUpIfStopping(ClusterException failure) {
+        try {
+            storage.writer().discarded();
+        } catch (ClusterException closed) {
+            LOG.debug("the staged changes are gone with the datastore: {}", closed.getMessage());
+        }
+        if (failure.code() != ErrorCode.UNAVAILABLE && !isClosing()) {
+            throw failure;
+        }
+        givenUp = true;
     }
 
     /** A peer that replays the log from its first entry must start with an empty state. */
@@ -314,12 +348,9 @@ public final class PinStateMachine extends BaseStateMachine {
         write(batch, done);
     }
 
-    /**
-     * Writes a batch, retrying while the disk rejects it; of later entries only withdrawals are applied. It never throws,
-     * because Ratis loops and keeps its folder locked if it sees a failure during shutdown.
-     */
+    /** Writes a batch, retrying until shutdown while the disk rejects it; of later entries only withdrawals are applied. */
     private void write(WriteBatch batch, List<PinChange> changes) {
-        for (int attempt = 1; !givenUp; attempt++) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 storage.store().write(batch, Durability.LATER);
                 storage.writer().written();
@@ -331,10 +362,11 @@ public final class PinStateMachine extends BaseStateMachine {
                 }
                 observer.applyBlocked();
                 lookahead.advance(this);
-                givenUp = isClosing();
+                if (isClosing()) {
+                    throw e;
+                }
             }
         }
-        storage.writer().discarded();
     }
 
     private boolean isClosing() {
