@@ -13,6 +13,8 @@
  */
 package org.pinion.ipfsconnector.embedded.blockstore;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ final class BlockReader {
     private final DamageRegistry damage;
     private final Lock lock;
     private final BooleanSupplier unsynced;
+
+    /** A token for each block that is being reread and has not changed since. Bounded by the number of threads. */
+    private final Map<Multihash, Object> rereading = new ConcurrentHashMap<>();
 
     /**
      * Creates a reader.
@@ -78,24 +83,59 @@ final class BlockReader {
         return readAgain(hash);
     }
 
-    /** Rereads under the write lock, which rules out that a writer has just replaced or removed the block. */
+    /**
+     * Rereads a block, and records its damage unless a writer has replaced or removed it meanwhile. The read holds no lock, because a bad
+     * sector can take many seconds to fail.
+     */
     private byte @Nullable [] readAgain(Multihash hash) {
+        while (true) {
+            Object token = watch(hash);
+            try {
+                String fault;
+                try {
+                    boolean expected = entry(hash) != null;
+                    byte[] data = datastore.get(Space.BLOCKS, hash.bytes());
+                    if (data == null ? !expected : matches(hash, data)) {
+                        return data;
+                    }
+                    fault = data == null ? "its bytes are missing" : "its bytes do not match its hash";
+                } catch (CorruptDataException corrupt) {
+                    fault = String.valueOf(corrupt.getMessage());
+                }
+                if (recordIfUnchanged(hash, token, fault)) {
+                    return null;
+                }
+            } finally {
+                rereading.remove(hash, token);
+            }
+        }
+    }
+
+    private Object watch(Multihash hash) {
         lock.lock();
         try {
-            byte[] data = datastore.get(Space.BLOCKS, hash.bytes());
-            if (data != null && matches(hash, data)) {
-                return data;
-            }
-            if (data != null || entry(hash) != null) {
-                damage.addBlock(hash, data == null ? "its bytes are missing" : "its bytes do not match its hash");
-            }
-            return null;
-        } catch (CorruptDataException corrupt) {
-            damage.addBlock(hash, String.valueOf(corrupt.getMessage()));
-            return null;
+            return rereading.computeIfAbsent(hash, key -> new Object());
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean recordIfUnchanged(Multihash hash, Object token, String fault) {
+        lock.lock();
+        try {
+            if (rereading.remove(hash, token)) {
+                damage.addBlock(hash, fault);
+                return true;
+            }
+            return damage.hasBlock(hash);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Tells running reads that a block is being replaced or removed. Called under the lock. */
+    void changed(Multihash hash) {
+        rereading.remove(hash);
     }
 
     private boolean matchesChecksum(Multihash hash, byte[] data) {

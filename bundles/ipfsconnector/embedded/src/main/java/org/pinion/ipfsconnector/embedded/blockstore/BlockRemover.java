@@ -91,7 +91,8 @@ final class BlockRemover {
         return new Blockstore.Swept(removed, removedBytes, pending);
     }
 
-    private static WriteBatch delete(WriteBatch batch, Multihash hash) {
+    private WriteBatch delete(WriteBatch batch, Multihash hash) {
+        reader.changed(hash);
         return batch.delete(Space.BLOCKS, hash.bytes()).delete(Space.NODE, NodeRows.block(hash));
     }
 }

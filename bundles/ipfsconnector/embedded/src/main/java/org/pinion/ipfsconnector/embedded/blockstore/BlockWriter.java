@@ -13,6 +13,7 @@
  */
 package org.pinion.ipfsconnector.embedded.blockstore;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -45,12 +46,12 @@ public final class BlockWriter {
         HeldBlocks held = store.holds().open();
         long begun = store.pendingPins().streamStarted();
         long disks = store.damage().disks().revision();
+        long total = 0;
         boolean complete = false;
         try {
             long blocks = 0;
             List<Block> group = new ArrayList<>();
             int bytes = 0;
-            long total = 0;
             for (Block block = from.next(); block != null && !stop.getAsBoolean(); block = from.next()) {
                 if (!isVerified) {
                     verify(block);
@@ -73,7 +74,8 @@ public final class BlockWriter {
                 // before the sync: the hold must survive every crash that the acknowledged blocks survive
                 store.pendingPins().hold(held);
             }
-            store.sync();
+            store.syncUnlogged(held);
+            store.datastore().syncLogged(Duration.ZERO);
             if (store.damage().disks().revision() != disks) {
                 requireAvailable(held, store);
             }
@@ -81,7 +83,7 @@ public final class BlockWriter {
         } finally {
             store.pendingPins().streamEnded(begun, complete);
             held.close();
-            if (!complete) {
+            if (!complete && total >= Blockstore.BULK_BYTES) {
                 store.syncUnlogged();
             }
         }

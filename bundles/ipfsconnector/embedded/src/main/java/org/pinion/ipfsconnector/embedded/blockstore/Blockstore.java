@@ -41,8 +41,8 @@ import org.pinion.spi.health.Problem;
 
 /**
  * Stores the node's blocks in the datastore, tracks their count and size, and owns the holds that protect them from
- * garbage collection. Thread-safe; methods block on disk I/O. One lock serializes all writes with the counters and the
- * collector. Writes become durable with a later synced write or {@link #sync}.
+ * garbage collection. Thread-safe; methods block on disk I/O. One lock serializes the rows of all writes with the counters and the
+ * collector; see {@link BulkWrites} for their data. Writes become durable with a later synced write or {@link #sync}.
  */
 public final class Blockstore {
     /**
@@ -65,12 +65,8 @@ public final class Blockstore {
     private final BlockTotals totals;
     private final BlockRemover remover;
     private final BlockAdoption adoption;
+    private final BulkWrites bulk;
     private volatile boolean closed;
-    /** Rolls back the rows of blocks whose write failed; it stays pending until the disk has space for that. */
-    private @Nullable Runnable undo;
-
-    /** Whether there may be blocks that a crash would lose. */
-    private volatile boolean unsynced;
 
     /**
      * Opens the blocks of a datastore and releases the holds of adds and pins that the last run left unfinished.
@@ -89,7 +85,6 @@ public final class Blockstore {
         this.damage = damage;
         this.onNewBlock = onNewBlock;
         garbage = new GarbageLedger(datastore);
-        reader = new BlockReader(datastore, damage, lock, () -> unsynced);
         holds = new GcHolds(datastore, lock, garbage);
         pendingPins = new PendingPinHolds(datastore, nanoTime, lock, garbage);
 
@@ -97,6 +92,8 @@ public final class Blockstore {
                 new WriteBatch().deleteRange(Space.NODE, NodeRows.from(NodeRows.KEPT), NodeRows.to(NodeRows.KEPT)),
                 Durability.LATER);
         totals = new BlockTotals(datastore, UnsyncedBlockRows.drop(datastore, StoredTotals.load(datastore)));
+        bulk = new BulkWrites(this, lock, totals);
+        reader = new BlockReader(datastore, damage, lock, bulk::hasUnsynced);
         adoption = new BlockAdoption(this, lock, reader, totals);
         remover = new BlockRemover(this, lock, reader, totals);
     }
@@ -192,24 +189,18 @@ public final class Blockstore {
 
     /** Whether there may be blocks that {@link #list} omits because they are not durable yet. */
     public boolean hasUnsynced() {
-        return unsynced;
+        return bulk.hasUnsynced();
     }
 
     /** Makes the blocks from {@link #putUnlogged} durable; does nothing if there are none. */
     public void syncUnlogged() {
-        if (!unsynced) {
-            return;
-        }
-        lock.lock();
-        try {
-            checkOpen();
-            undoRefused();
-            datastore.sync();
-            checkOpen();
-            UnsyncedBlockRows.markSynced(datastore);
-            unsynced = false;
-        } finally {
-            lock.unlock();
+        bulk.sync();
+    }
+
+    /** As {@link #syncUnlogged()}, but does nothing and waits for no data disk unless the hold has such a block. For the hold's own thread. */
+    public void syncUnlogged(HeldBlocks held) {
+        if (bulk.hasUnsynced(held)) {
+            bulk.sync();
         }
     }
 
@@ -251,18 +242,40 @@ public final class Blockstore {
 
     /** Adds to {@code present} the blocks that already existed and are new to {@code held}. */
     private void write(Iterable<Block> all, @Nullable HeldBlocks held, boolean isUnlogged, List<Block> present) {
-        WriteBatch batch = new WriteBatch();
-        WriteBatch unlogged = new WriteBatch();
-        Set<Multihash> fresh = new HashSet<>();
-        long freshBytes = 0;
-        // Checksums are computed outside the lock, which all adds and pins share.
+        // Checksums are computed outside the locks, which all adds and pins share.
         List<byte[]> entries = new ArrayList<>();
         all.forEach(block -> entries.add(NodeRows.entry(block.cid(), block.data())));
-        Iterator<byte[]> entry = entries.iterator();
+        Set<Multihash> fresh = new HashSet<>();
+        if (isUnlogged || !tryWrite(all, entries.iterator(), held, false, present, fresh)) {
+            bulk.inTurn(() -> tryWrite(all, entries.iterator(), held, isUnlogged, present, fresh));
+        }
+
+        for (Block block : all) {
+            if (fresh.contains(block.cid().multihash())) {
+                onNewBlock.accept(block.cid());
+            }
+        }
+        limit.reclaimer().stored(bytes());
+    }
+
+    /** Adds the new blocks to {@code fresh}. Returns false, and does nothing, while a bulk write is storing one of the blocks. */
+    private boolean tryWrite(
+            Iterable<Block> all,
+            Iterator<byte[]> entry,
+            @Nullable HeldBlocks held,
+            boolean isUnlogged,
+            List<Block> present,
+            Set<Multihash> fresh) {
+        WriteBatch batch = new WriteBatch();
+        WriteBatch unlogged = new WriteBatch();
+        long freshBytes = 0;
         lock.lock();
         try {
             checkOpen();
-            undoRefused();
+            if (bulk.isWritingAny(all)) {
+                return false;
+            }
+            bulk.rollBack();
             for (Block block : all) {
                 Multihash hash = block.cid().multihash();
                 byte[] row = entry.next();
@@ -291,27 +304,26 @@ public final class Blockstore {
             }
             // the rows come first, because after a crash they show which blocks may exist
             totals.write(batch, freshBytes, fresh.size());
-            if (!unlogged.isEmpty()) {
-                writeUnlogged(unlogged, fresh, freshBytes);
-            }
             if (held == null) {
                 garbage.cached(freshBytes);
             } else if (!fresh.isEmpty()) {
                 held.mayLeaveGarbage();
             }
+            if (!unlogged.isEmpty()) {
+                bulk.stage(fresh, freshBytes);
+            }
         } finally {
             lock.unlock();
         }
-        for (Block block : all) {
-            if (fresh.contains(block.cid().multihash())) {
-                onNewBlock.accept(block.cid());
-            }
+
+        if (!unlogged.isEmpty()) {
+            bulk.write(unlogged);
         }
-        limit.reclaimer().stored(bytes());
+        return true;
     }
 
     /** After closing, the rows of unsynced blocks may belong to a successor. Called under the lock. */
-    private void checkOpen() {
+    void checkOpen() {
         if (closed) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE, "the IPFS node was stopped while it stored blocks; try again");
@@ -329,29 +341,10 @@ public final class Blockstore {
                 .put(Space.BLOCKS, hash.bytes(), block.data())
                 .put(Space.NODE, NodeRows.block(hash), NodeRows.entry(block.cid(), block.data()))
                 .delete(Space.NODE, NodeRows.unsynced(hash));
+        reader.changed(hash);
         totals.write(batch, isCounted ? 0 : block.data().length, isCounted ? 0 : 1);
         damage.removeBlock(hash);
         onNewBlock.accept(block.cid());
-    }
-
-    /** Writes blocks whose rows are already written and counted. Called under the lock. */
-    private void writeUnlogged(WriteBatch unlogged, Set<Multihash> hashes, long theirBytes) {
-        unsynced = true;
-        undo = () -> {
-            WriteBatch rows = new WriteBatch();
-            hashes.forEach(hash -> rows.delete(Space.NODE, NodeRows.unsynced(hash)));
-            totals.write(rows, -theirBytes, -hashes.size());
-        };
-        datastore.write(unlogged, Durability.UNLOGGED);
-        undo = null;
-    }
-
-    /** Called under the lock. */
-    private void undoRefused() {
-        if (undo != null) {
-            undo.run();
-            undo = null;
-        }
     }
 
     public GcHolds holds() {
@@ -403,7 +396,9 @@ public final class Blockstore {
 
     /** Waits for a write that began before {@link #close}. */
     public void awaitWrites() {
-        lock.lock();
-        lock.unlock();
+        bulk.inTurn(() -> {
+            lock.lock();
+            lock.unlock();
+        });
     }
 }

@@ -148,6 +148,10 @@ public final class HeldBlocks implements Keep {
         return highWaterPercent;
     }
 
+    boolean isSpilled() {
+        return spilled;
+    }
+
     Set<Cid> recent() {
         return recent;
     }

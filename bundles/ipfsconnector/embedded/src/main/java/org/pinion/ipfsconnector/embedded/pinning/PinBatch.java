@@ -143,7 +143,7 @@ final class PinBatch {
 
     private void write(@Nullable SizeRecorder sizes) {
         // a concurrent add may have stored some of the blocks without syncing them
-        blocks.syncUnlogged();
+        walked.forEach(one -> blocks.syncUnlogged(one.held));
         Map<PinStore.Root, HeldBlocks> roots = new LinkedHashMap<>();
         walked.forEach(
                 one -> roots.put(new PinStore.Root(one.request.pin.cid(), one.request.pin.maxDepth()), one.held));

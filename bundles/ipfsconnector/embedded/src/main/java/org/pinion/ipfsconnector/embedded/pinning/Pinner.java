@@ -159,7 +159,7 @@ public final class Pinner {
                 walkAgain(new Root(cid, deep), result);
             }
             // a concurrent add may have stored some of the blocks without syncing them
-            blocks.syncUnlogged();
+            blocks.syncUnlogged(held);
             if (!isNew || pins.put(cid, deep, held, result::isDone)) {
                 blocks.damage().pinAdded(epoch);
                 LOG.debug("pinned cid={} depth={}", cid, deep);
