@@ -45,8 +45,8 @@ import org.pinion.spi.rpc.RpcMethods;
 
 /** Implements {@link Health}: readiness, problems, metrics, alerts and garbage collection. */
 final class HealthService implements Health {
-    /** Garbage collection of a large repository is slow. */
-    private static final Duration GC_TIMEOUT = Duration.ofHours(1);
+    /** A collection of a very large repository takes days. The call ends sooner if the connection does. */
+    private static final Duration GC_TIMEOUT = Duration.ofDays(30);
 
     /** The most removed blocks that one response lists for all peers together. */
     private static final int MAX_LISTED_BLOCKS = 2 * RepoGc.MOST_NAMED;
