@@ -96,7 +96,7 @@ public final class ProblemSources {
             }
         }
         if (all.size() > 1) {
-            SpaceProblems.reduce(all);
+            ProblemCauses.reduce(all);
         }
         all.sort(Comparator.comparing(Problem::since));
         return all;

@@ -205,4 +205,14 @@ class ProblemsTest {
         wrong.removeIf(problem -> problem.code().equals("disk-full"));
         assertThat(fakes.problems.byCode()).containsOnlyKeys("high-water-reached", "audit-unwritable", "no-leader");
     }
+
+    @Test
+    void aFailedDiskAndItsMissingBlocksAreOneProblem() {
+        fakes.problems.setSource(() -> wrong);
+        wrong.add(new Problem("ipfs-damaged", "3 pins are affected", Instant.EPOCH));
+        wrong.add(new Problem("disk-failed", "/d1 hangs", Instant.EPOCH));
+
+        assertThat(fakes.problems.all())
+                .containsExactly(new Problem("disk-failed", "/d1 hangs; 3 pins are affected", Instant.EPOCH));
+    }
 }

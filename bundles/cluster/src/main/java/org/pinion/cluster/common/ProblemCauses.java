@@ -17,8 +17,8 @@ import java.util.List;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.pintracker.PinErrors;
 
-/** Reduces the problems that a lack of space raises in several components to the most severe one. */
-final class SpaceProblems {
+/** Reduces the problems that one cause raises in several components to one. */
+final class ProblemCauses {
     private static final List<String> BY_SEVERITY = List.of(
             ProblemCodes.DISK_FULL,
             "ipfs-full",
@@ -27,10 +27,32 @@ final class SpaceProblems {
             "ipfs-above-watermark",
             "high-water-near");
 
-    private SpaceProblems() {}
+    private ProblemCauses() {}
+
+    static void reduce(List<Problem> problems) {
+        reduceLackOfSpace(problems);
+        reduceFailedDisk(problems);
+    }
+
+    /** The text of the damage is kept, because it tells how far the repair is. */
+    private static void reduceFailedDisk(List<Problem> problems) {
+        List<String> codes = problems.stream().map(Problem::code).toList();
+        int disk = codes.indexOf("disk-failed");
+        int damage = codes.indexOf("ipfs-damaged");
+        if (disk >= 0 && damage >= 0) {
+            Problem cause = problems.get(disk);
+            problems.set(
+                    disk,
+                    new Problem(
+                            cause.code(),
+                            cause.text() + "; " + problems.get(damage).text(),
+                            cause.since()));
+            problems.remove(damage);
+        }
+    }
 
     /** Removes the milder problems of space and, if the disk is full, those that only quote a write that it has refused. */
-    static void reduce(List<Problem> problems) {
+    private static void reduceLackOfSpace(List<Problem> problems) {
         BY_SEVERITY.stream()
                 .filter(code ->
                         problems.stream().anyMatch(problem -> problem.code().equals(code)))
