@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -219,6 +220,16 @@ public final class RoutedHost implements Host {
     @Override
     public void alsoAnnounce(List<Multiaddr> addresses) {
         host.alsoAnnounce(addresses);
+    }
+
+    @Override
+    public CompletionStage<Connection> tunnel(Stream carrier, Optional<PeerId> expected) {
+        return host.tunnel(carrier, expected);
+    }
+
+    @Override
+    public void admitOnly(Set<PeerId> peers) {
+        host.admitOnly(peers);
     }
 
     @Override

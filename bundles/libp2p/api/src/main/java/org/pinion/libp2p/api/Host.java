@@ -18,12 +18,16 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * One libp2p peer: an identity, listeners, connections and protocol handlers. Opened by {@link HostFactory}. Any
@@ -105,6 +109,28 @@ public interface Host extends Identity, Dialer, AutoCloseable {
 
     /** Announces these addresses beside the host's own, in place of those of an earlier call. Ignored by hosts that cannot. */
     default void alsoAnnounce(List<Multiaddr> addresses) {}
+
+    /**
+     * Sets up a connection inside a stream, which may belong to another host. Its other end does the same, and both prove their IDs as
+     * on a socket. New streams prefer any other unlimited connection, and {@link #connect} with addresses dials one in the background.
+     * The stream is closed with the connection, or when the set-up fails.
+     *
+     * @param expected the peer, at the end that acts as the dialer; empty at the other end
+     * @return fails with a {@link NetworkException}, or an {@link UnsupportedOperationException} if this host has no tunnels
+     */
+    default CompletionStage<Connection> tunnel(Stream carrier, Optional<PeerId> expected) {
+        carrier.reset(Stream.RESET_NONE);
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this libp2p host has no tunnels"));
+    }
+
+    /**
+     * Closes the connections to all other peers, and refuses new ones as soon as their IDs are proved. The last call counts.
+     *
+     * @throws UnsupportedOperationException if this host cannot refuse peers
+     */
+    default void admitOnly(Set<PeerId> peers) {
+        throw new UnsupportedOperationException("this libp2p host cannot refuse peers");
+    }
 
     /** Admits guests and connects as one; empty if this host does not support that. */
     default Optional<GuestAccess> guests() {

@@ -85,6 +85,11 @@ final class ConnectionEvents implements Upgrader.Events {
 
     @Override
     public void streamOpened(MuxedConnection connection, RawStream stream) {
+        if (!connection.isOpen()) {
+            // A refused peer may have sent streams along with its handshake.
+            stream.reset(Stream.RESET_NONE);
+            return;
+        }
         connection.accept(stream, host.handlers()::containsKey).whenComplete((agreed, error) -> {
             if (error != null) {
                 streamFailed(connection.remotePeer(), error);

@@ -67,6 +67,9 @@ final class Connector {
         }
         peerstore.addAddresses(peer, addresses, GIVEN_TTL);
         MuxedConnection open = swarm.best(peer).orElse(null);
+        if (open != null && open.isTunnel() && !addresses.isEmpty()) {
+            var unused = dials.dial(peer, direct(peer));
+        }
         if (open != null && !open.limited()) {
             return CompletableFuture.completedFuture(open);
         }

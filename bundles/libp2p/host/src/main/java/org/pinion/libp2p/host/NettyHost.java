@@ -25,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -194,6 +195,17 @@ final class NettyHost implements Host {
         if (announced.append(addresses)) {
             addressesChanged();
         }
+    }
+
+    @Override
+    public CompletionStage<Connection> tunnel(Stream carrier, Optional<PeerId> expected) {
+        return upgrader.overTunnel(carrier, group.next(), expected, settings.handshakeTimeout())
+                .thenApply(connection -> connection);
+    }
+
+    @Override
+    public void admitOnly(Set<PeerId> peers) {
+        swarm.admitOnly(peers);
     }
 
     @Override
@@ -417,7 +429,9 @@ final class NettyHost implements Host {
 
         @Override
         public void connected(MuxedConnection connection) {
-            dials.reached(connection.remotePeer());
+            if (!connection.isTunnel()) {
+                dials.reached(connection.remotePeer());
+            }
             identify.ask(connection);
         }
     }

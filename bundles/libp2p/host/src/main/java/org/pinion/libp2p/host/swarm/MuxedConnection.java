@@ -47,10 +47,17 @@ public final class MuxedConnection implements Connection, TrafficCounter.Counted
      * @param remote its socket
      * @param local our socket
      * @param outbound true if we dialed
-     * @param limited true if a relay bounds it
+     * @param route what carries it
      * @param layers what was agreed on
      */
-    record Ends(PeerId peer, Multiaddr remote, Multiaddr local, boolean outbound, boolean limited, Layers layers) {}
+    record Ends(PeerId peer, Multiaddr remote, Multiaddr local, boolean outbound, Route route, Layers layers) {}
+
+    /** What carries a connection, the most preferred first. */
+    enum Route {
+        UNLIMITED,
+        TUNNEL,
+        LIMITED_RELAY
+    }
 
     /**
      * The protocols between the socket and the streams; empty where the transport has its own, as QUIC.
@@ -113,7 +120,15 @@ public final class MuxedConnection implements Connection, TrafficCounter.Counted
 
     @Override
     public boolean limited() {
-        return ends.limited();
+        return route() == Route.LIMITED_RELAY;
+    }
+
+    public boolean isTunnel() {
+        return route() == Route.TUNNEL;
+    }
+
+    Route route() {
+        return ends.route();
     }
 
     @Override

@@ -97,7 +97,7 @@ final class QuicConnections implements AutoCloseable {
                 Addresses.quic(session.remote()),
                 Addresses.quic(session.local()),
                 outbound,
-                false,
+                MuxedConnection.Route.UNLIMITED,
                 MuxedConnection.Layers.OF_TRANSPORT);
         MuxerEvents reports = new MuxerEvents(events);
         MuxedConnection connection = reports.connection(ends, session);

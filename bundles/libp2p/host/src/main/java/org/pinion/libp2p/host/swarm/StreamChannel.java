@@ -24,15 +24,18 @@ import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.Stream;
+import org.pinion.libp2p.host.swarm.MuxedConnection.Route;
 
 /**
- * Makes a stream of one connection the socket of another one. Lives on the event loop of the connection that carries
- * it. One write is under way at a time and counts as unsent until it is done, so back pressure reaches the upper side.
+ * Makes a stream of one connection the socket of another one. Lives on one event loop, which need not be the
+ * carrier's. One write is under way at a time and counts as unsent until it is done, so back pressure reaches the upper side.
  */
 final class StreamChannel extends AbstractChannel {
     /** The address of one end. */
@@ -60,24 +63,23 @@ final class StreamChannel extends AbstractChannel {
 
     private final DefaultChannelConfig config = new DefaultChannelConfig(this);
     private final Stream stream;
-    private final boolean limited;
+    private final Route route;
     private @Nullable ByteBuffer leftover;
     private boolean open = true;
     private boolean reading;
     private boolean writing;
 
-    StreamChannel(Circuit circuit) {
+    StreamChannel(Circuit circuit, Route route) {
         super(null);
         this.stream = circuit.stream();
-        this.limited = circuit.limited();
+        this.route = route;
         this.leftover = circuit.leftover().hasRemaining() ? circuit.leftover() : null;
         config.setAutoRead(false);
         config.setWriteBufferWaterMark(Dials.WATER_MARK);
     }
 
-    /** True if the relay bounds time or bytes. */
-    boolean limited() {
-        return limited;
+    Route route() {
+        return route;
     }
 
     /** The address of the peer: that of the relay, and that it is one. */
@@ -187,31 +189,37 @@ final class StreamChannel extends AbstractChannel {
     }
 
     @Override
-    protected void doWrite(ChannelOutboundBuffer out) {
-        while (!writing) {
-            ByteBuf message = (ByteBuf) out.current();
-            if (message == null) {
-                return;
-            }
-            if (!message.isReadable()) {
-                out.remove();
-                continue;
-            }
-            writing = true;
-            ByteBuffer copy = ByteBuffer.allocate(message.readableBytes());
-            message.getBytes(message.readerIndex(), copy);
-            stream.write(copy.flip()).whenComplete((done, error) -> later(() -> onWritten(error)));
+    protected void doWrite(ChannelOutboundBuffer out) throws Exception {
+        if (writing) {
+            return;
         }
+        // All flushed messages leave together, because each write costs a round trip to the carrier's event loop.
+        List<ByteBuf> messages = new ArrayList<>();
+        out.forEachFlushedMessage(message -> messages.add((ByteBuf) message));
+        byte[] bytes =
+                new byte[messages.stream().mapToInt(ByteBuf::readableBytes).sum()];
+        int at = 0;
+        for (ByteBuf message : messages) {
+            message.getBytes(message.readerIndex(), bytes, at, message.readableBytes());
+            at += message.readableBytes();
+        }
+
+        writing = true;
+        int count = out.size();
+        stream.write(ByteBuffer.wrap(bytes)).whenComplete((done, error) -> later(() -> onWritten(count, error)));
     }
 
-    private void onWritten(@Nullable Throwable error) {
-        writing = false;
+    private void onWritten(int messages, @Nullable Throwable error) {
         ChannelOutboundBuffer out = unsafe().outboundBuffer();
         if (error != null) {
             // not through the handlers: what they still want to say can go nowhere
             unsafe().close(voidPromise());
         } else if (out != null && unsafe() instanceof StreamUnsafe unsafe) {
-            out.remove();
+            for (int i = 0; i < messages; i++) {
+                out.remove();
+            }
+            // Only now, because a removal notifies listeners, which may flush.
+            writing = false;
             unsafe.goOn();
         }
     }
@@ -220,8 +228,8 @@ final class StreamChannel extends AbstractChannel {
         try {
             eventLoop().execute(task);
         } catch (RejectedExecutionException e) {
-            // the loop has ended, and with it the connection that carries this one
-            open = false;
+            // The loop has ended, and the carrier may belong to another host.
+            doClose();
         }
     }
 }

@@ -56,6 +56,9 @@ public final class Swarm {
     private final Map<PeerId, List<MuxedConnection>> connections = new HashMap<>();
     private final Map<PeerId, Integer> protections = new HashMap<>();
     private final Map<PeerId, Integer> retentions = new HashMap<>();
+    /** Null if everybody is admitted. */
+    private @Nullable Set<PeerId> admitted;
+
     private int count;
     private boolean trimScheduled;
     private boolean closed;
@@ -70,12 +73,24 @@ public final class Swarm {
         limits = changed;
     }
 
+    /** See {@link org.pinion.libp2p.api.Host#admitOnly}. */
+    public void admitOnly(Set<PeerId> peers) {
+        synchronized (this) {
+            admitted = Set.copyOf(peers);
+        }
+        all().stream()
+                .filter(connection -> !peers.contains(connection.remotePeer()))
+                .forEach(Connection::close);
+    }
+
     /** Adds a connection; false if it must be refused. */
     public boolean add(MuxedConnection connection) {
         PeerId peer = connection.remotePeer();
         synchronized (this) {
             List<MuxedConnection> ofPeer = connections.getOrDefault(peer, List.of());
-            if (closed || (!connection.outbound() && isFull(peer, ofPeer))) {
+            if (closed
+                    || (admitted != null && !admitted.contains(peer))
+                    || (!connection.outbound() && isFull(peer, ofPeer))) {
                 return false;
             }
             List<MuxedConnection> now = new ArrayList<>(ofPeer);
@@ -218,18 +233,15 @@ public final class Swarm {
         }
     }
 
-    /** The youngest open connection to a peer, as an older one may be dead without knowing it; limited ones last. */
+    /** The youngest open connection to a peer, as an older one may be dead without knowing it; tunnels and then limited ones last. */
     public synchronized Optional<MuxedConnection> best(PeerId peer) {
-        List<MuxedConnection> ofPeer = connections.getOrDefault(peer, List.of());
-        @Nullable MuxedConnection limited = null;
-        for (int i = ofPeer.size() - 1; i >= 0; i--) {
-            MuxedConnection each = ofPeer.get(i);
-            if (each.isOpen() && !each.limited()) {
-                return Optional.of(each);
+        MuxedConnection best = null;
+        for (MuxedConnection each : connections.getOrDefault(peer, List.of())) {
+            if (each.isOpen() && (best == null || each.route().compareTo(best.route()) <= 0)) {
+                best = each;
             }
-            limited = limited == null && each.isOpen() ? each : limited;
         }
-        return Optional.ofNullable(limited);
+        return Optional.ofNullable(best);
     }
 
     /** All open connections. */

@@ -297,10 +297,13 @@ final class Upgrade {
                 address(socket.remoteAddress()),
                 address(socket.localAddress()),
                 expected.isPresent(),
-                socket instanceof StreamChannel circuit && circuit.limited(),
+                socket instanceof StreamChannel circuit ? circuit.route() : MuxedConnection.Route.UNLIMITED,
                 new MuxedConnection.Layers(
                         security, YamuxSession.PROTOCOL, secured.muxer().isPresent()));
         MuxedConnection connection = reports.connection(ends, session);
+        if (connection.isTunnel()) {
+            session.tolerateSilence();
+        }
         ctx.pipeline().addAfter(ctx.name(), "yamux", session);
         ctx.pipeline().remove(GUARD);
         if (events.connectionOpened(connection)) {

@@ -14,13 +14,16 @@
 package org.pinion.libp2p.host.swarm;
 
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -32,6 +35,7 @@ import org.pinion.libp2p.api.SecureChannel;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.host.mux.RawStream;
 import org.pinion.libp2p.host.pnet.Keyring;
+import org.pinion.libp2p.host.swarm.MuxedConnection.Route;
 import org.pinion.libp2p.host.tls.TlsSecurity;
 import org.pinion.libp2p.host.yamux.ReceiveBudget;
 
@@ -187,8 +191,29 @@ public final class Upgrader {
         if (!(circuit.stream().connection() instanceof MuxedConnection carrier)) {
             throw new IllegalArgumentException("a circuit has to be on a connection of this host: " + circuit);
         }
-        StreamChannel channel = new StreamChannel(circuit);
-        carrier.eventLoop().register(channel);
+        Route route = circuit.limited() ? Route.LIMITED_RELAY : Route.UNLIMITED;
+        return overStream(new StreamChannel(circuit, route), carrier.eventLoop(), expected, timeout, noiseFirst);
+    }
+
+    /** Sets up a connection on {@code loop}; see {@link org.pinion.libp2p.api.Host#tunnel}. */
+    public CompletableFuture<MuxedConnection> overTunnel(
+            Stream carrier, EventLoop loop, Optional<PeerId> expected, Duration timeout) {
+        Circuit circuit = new Circuit(carrier, ByteBuffer.allocate(0), false);
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> overStream(new StreamChannel(circuit, Route.TUNNEL), loop, expected, timeout, false),
+                            loop)
+                    .thenCompose(setUp -> setUp);
+        } catch (RejectedExecutionException e) {
+            carrier.reset(Stream.RESET_NONE);
+            return CompletableFuture.failedFuture(
+                    new NetworkException(NetworkException.Reason.CLOSED, "the host is closed"));
+        }
+    }
+
+    private CompletableFuture<MuxedConnection> overStream(
+            StreamChannel channel, EventLoop loop, Optional<PeerId> expected, Duration timeout, boolean noiseFirst) {
+        loop.register(channel);
         CompletableFuture<MuxedConnection> result =
                 new Upgrade(shared, expected, noiseFirst).start(channel, channel.remote(), timeout);
         channel.config().setAutoRead(true);

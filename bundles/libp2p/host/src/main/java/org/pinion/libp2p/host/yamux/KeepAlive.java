@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pings of a session: one at its start and every 30 seconds; a peer that does not answer is given up once nothing
- * went either way for 10 seconds. A ping may have to wait long behind the data of a slow line. Everything happens on the event loop of the session.
+ * The pings of a session: one at its start and every 30 seconds. While a ping is unanswered, the peer is given up after 10 seconds in which
+ * nothing was received, or 20 if we sent something, because the ping may wait behind the data of a slow line. Everything happens on the event
+ * loop of the session.
  *
  * @spec https://github.com/hashicorp/yamux/blob/master/spec.md "Ping"
  */
@@ -33,12 +34,19 @@ final class KeepAlive {
         /** Sends a frame. */
         void send(Frame frame);
 
-        /** Bytes that were received or taken by the socket so far: while it grows the peer is there. */
-        long progress();
+        Progress progress();
 
         /** The peer is silent. */
         void pongMissing();
     }
+
+    /**
+     * The bytes of a session so far.
+     *
+     * @param sent what the socket has taken
+     * @param backlogged whether it is full, so that it takes more only when the peer acknowledges data
+     */
+    record Progress(long received, long sent, boolean backlogged) {}
 
     private final Session session;
     private final EventExecutor loop;
@@ -58,19 +66,22 @@ final class KeepAlive {
         waiting = true;
         sentNanos = System.nanoTime();
         // the ping itself is no sign of life
-        long before = session.progress() + Frame.BYTES;
+        Progress now = session.progress();
+        Progress before = new Progress(now.received(), now.sent() + Frame.BYTES, now.backlogged());
         session.send(new Frame(Frame.PING, Frame.SYN, 0, value & Frame.MAX_U32));
-        lookAfter(before);
+        lookAfter(before, false);
     }
 
-    private void lookAfter(long before) {
+    private void lookAfter(Progress before, boolean wasSilent) {
         timer = loop.schedule(
                 () -> {
-                    long now = session.progress();
-                    if (now <= before) {
+                    Progress now = session.progress();
+                    boolean sent = now.sent() > before.sent();
+                    boolean silent = now.received() == before.received() && !(sent && before.backlogged());
+                    if (silent && (wasSilent || !sent)) {
                         session.pongMissing();
                     } else {
-                        lookAfter(now);
+                        lookAfter(now, silent);
                     }
                 },
                 PONG_SECONDS,

@@ -30,6 +30,8 @@ final class Outlet {
     /** Bytes that may wait for a peer that does not read, beyond which the connection is closed. */
     private static final long MAX_UNSENT_BYTES = 4L << 20;
 
+    private static final long BACKLOG_BYTES = 4096;
+
     /** How long a frame that nobody waits for may be kept. */
     private static final long LAZY_MILLIS = 10;
 
@@ -68,8 +70,17 @@ final class Outlet {
 
     /** About how many bytes the socket took. */
     long taken() {
+        return handedBytes - unsentBytes();
+    }
+
+    /** Whether more waits for the socket than some frames that are not flushed yet. */
+    boolean isBacklogged() {
+        return unsentBytes() > BACKLOG_BYTES;
+    }
+
+    private long unsentBytes() {
         ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
-        return handedBytes - (unsent == null ? 0 : unsent.totalPendingWriteBytes());
+        return unsent == null ? 0 : unsent.totalPendingWriteBytes();
     }
 
     private static ByteBuf encode(Frame frame) {
@@ -112,8 +123,7 @@ final class Outlet {
 
     /** Answers to frames go out whatever the socket says, so a peer that never reads is cut off. */
     private void checkUnsent() {
-        ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
-        if (!session.isClosed() && unsent != null && unsent.totalPendingWriteBytes() > MAX_UNSENT_BYTES) {
+        if (!session.isClosed() && unsentBytes() > MAX_UNSENT_BYTES) {
             context.close();
             session.stuck(
                     new NetworkException(Reason.LIMIT, "the peer does not read: " + MAX_UNSENT_BYTES + " bytes wait"));

@@ -54,6 +54,7 @@ public final class YamuxSession extends ChannelInboundHandlerAdapter implements 
     private volatile @Nullable ChannelHandlerContext context;
     private @Nullable NetworkException closed;
     private boolean goneAway;
+    private boolean toleratesSilence;
     private boolean usesBoringSsl;
     private long receivedBytes;
     private @Nullable Outlet outlet;
@@ -100,17 +101,25 @@ public final class YamuxSession extends ChannelInboundHandlerAdapter implements 
         }
 
         @Override
-        public long progress() {
-            return receivedBytes + outlet().taken();
+        public KeepAlive.Progress progress() {
+            return new KeepAlive.Progress(receivedBytes, outlet().taken(), outlet().isBacklogged());
         }
 
         @Override
         public void pongMissing() {
+            if (toleratesSilence) {
+                return;
+            }
             close(new NetworkException(
                     Reason.TIMEOUT,
-                    "no answer to a keep-alive ping, and no other byte either way, for " + KeepAlive.PONG_SECONDS
+                    "no answer to a keep-alive ping, and nothing else received, for at least " + KeepAlive.PONG_SECONDS
                             + " s"));
         }
+    }
+
+    /** For a session inside a connection to the same machine, which notices a dead peer itself and can tell it from a slow line. */
+    public void tolerateSilence() {
+        toleratesSilence = true;
     }
 
     /** Opens a stream; waits while too many are not acknowledged. Fails with CLOSED or LIMIT. */

@@ -419,4 +419,16 @@ class YamuxTest {
         }
         assertThat(budget.heldBytes()).isZero();
     }
+
+    @Test
+    void ourOwnWritesDoNotKeepASilentConnectionAlive() {
+        YamuxStream stream = session(true).open().join();
+        for (int i = 0; i < 5; i++) {
+            stream.write(bytes("a heartbeat"));
+            sent();
+            channel.advanceTimeBy(5, TimeUnit.SECONDS);
+            channel.runScheduledPendingTasks();
+        }
+        assertThat(closed).extracting(NetworkException::reason).containsExactly(Reason.TIMEOUT);
+    }
 }
