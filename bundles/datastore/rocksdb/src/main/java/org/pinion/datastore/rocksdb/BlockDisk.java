@@ -45,7 +45,7 @@ record BlockDisk(
     enum Role {
         STORING,
         DRAINING,
-        /** The disk is drained, and then forgotten. */
+        /** The disk takes no blocks, and is forgotten once it has none. */
         UNLISTED
     }
 
@@ -71,12 +71,17 @@ record BlockDisk(
         return health == Health.GOOD;
     }
 
+    /** Whether its blocks move to other disks. Those of a data disk do not merely because its line in the settings is gone. */
     boolean isLeaving() {
-        return role != Role.STORING;
+        return role == Role.DRAINING || (role == Role.UNLISTED && isHome());
+    }
+
+    boolean isUnlistedDataDisk() {
+        return role == Role.UNLISTED && !isHome();
     }
 
     boolean isActive() {
-        return isWritable() && !isLeaving();
+        return isWritable() && role == Role.STORING;
     }
 
     BlockDisk with(Health next, String why) {

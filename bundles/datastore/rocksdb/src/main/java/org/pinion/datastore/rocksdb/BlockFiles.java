@@ -39,6 +39,7 @@ final class BlockFiles implements StoreDisks {
     private final DiskSet disks;
     private final DiskUsage usage;
     private final RecoveredRows recovered;
+    private final ReadAhead readAhead = new ReadAhead();
     /** How many bytes are usable of each segment that lacks blocks. */
     private final NavigableMap<Long, Long> damagedSegments = new ConcurrentSkipListMap<>();
     /** Guarded by itself. */
@@ -75,6 +76,10 @@ final class BlockFiles implements StoreDisks {
         return recovered;
     }
 
+    ReadAhead readAhead() {
+        return readAhead;
+    }
+
     DiskUsage usage() {
         return usage;
     }
@@ -85,7 +90,7 @@ final class BlockFiles implements StoreDisks {
         if (isLost(place)) {
             throw damaged(disk, place, "were not durable when the disk failed");
         }
-        byte[] block = read(disk, place);
+        byte[] block = read(disk, place, !disk.isHome());
         if (Place.checksumOf(block) != place.checksum()) {
             throw damaged(disk, place, "do not match their checksum");
         }
@@ -93,12 +98,15 @@ final class BlockFiles implements StoreDisks {
     }
 
     byte[] readUnchecked(Place place) throws IOException {
-        return read(diskOf(place), place);
+        return read(diskOf(place), place, false);
     }
 
-    private byte[] read(BlockDisk disk, Place place) throws IOException {
+    private byte[] read(BlockDisk disk, Place place, boolean readsAhead) throws IOException {
+        Segment segment = readsAhead ? catalog.get(place.segment()) : null;
         try {
-            byte[] block = disk.io().read(pathOf(disk, place), place.offset(), place.length());
+            byte[] block = segment != null
+                    ? readAhead.read(disk, place, segment.durable())
+                    : disk.io().read(pathOf(disk, place), place.offset(), place.length());
             disks.readEnded(disk, false);
             return block;
         } catch (EOFException cut) {

@@ -141,6 +141,9 @@ final class CompactionRound {
             if (segment.state() == Segment.State.DRAINED) {
                 return disk == null || disk.isWritable();
             }
+            if (disk != null && disk.isUnlistedDataDisk()) {
+                return segment.live() == 0;
+            }
             if (disk == null || disk.isLeaving()) {
                 return segment.live() == 0 || (!requested && files.isReadable(segment));
             }

@@ -154,13 +154,26 @@ final class DiskIo implements FileLayer {
 
     /** Throws {@link NoSuchFileException} for a missing file, and {@link EOFException} for one that is too short. */
     byte[] read(Path path, long offset, int length) throws IOException {
+        return read(path, offset, length, 0, 1).get(0);
+    }
+
+    /** The same for up to {@code count} ranges that begin {@code stride} bytes apart. Only the failure of the first is thrown. */
+    List<byte[]> read(Path path, long offset, int length, long stride, int count) throws IOException {
         return call(Access.READ, path, () -> {
+            List<byte[]> ranges = new ArrayList<>();
             try (RandomAccessFile file = open(path)) {
-                byte[] bytes = new byte[length];
-                file.seek(offset);
-                file.readFully(bytes);
-                return bytes;
+                while (ranges.size() < count) {
+                    byte[] bytes = new byte[length];
+                    file.seek(offset + ranges.size() * stride);
+                    file.readFully(bytes);
+                    ranges.add(bytes);
+                }
+            } catch (IOException e) {
+                if (ranges.isEmpty()) {
+                    throw e;
+                }
             }
+            return ranges;
         });
     }
 

@@ -81,7 +81,7 @@ final class DiskProbe {
                     throw e;
                 }
                 if (!io.ranOutOfSpace(e)) {
-                    return state(id, fileSystem, Health.UNWRITABLE, unwritable(e));
+                    return state(id, fileSystem, Health.UNWRITABLE, unwritable(e) + sandboxAdvice(folder));
                 }
             }
             return state(id, fileSystem, Health.GOOD, "");
@@ -95,6 +95,13 @@ final class DiskProbe {
     private BlockDisk state(long id, Object fileSystem, Health health, String failure) {
         return new BlockDisk(
                 id, folder, io, Role.UNLISTED, 0, new FreeSpace(folder, io::room), fileSystem, health, failure);
+    }
+
+    /** The shipped unit makes every folder read-only that it does not list. */
+    private static String sandboxAdvice(Path folder) {
+        return System.getenv("INVOCATION_ID") == null
+                ? ""
+                : "; under systemd, add ReadWritePaths=-" + folder + " with \"systemctl edit\" and restart the peer";
     }
 
     static String unwritable(IOException failure) {
@@ -138,7 +145,8 @@ final class DiskProbe {
             throw new IOException("it has files of another or an earlier datastore; use an empty folder");
         }
         if (!io.call(Access.READ, folder, () -> Files.isWritable(folder))) {
-            throw new IOException("the folder is not writable; check its owner and how it is mounted");
+            throw new IOException(
+                    "the folder is not writable; check its owner and how it is mounted" + sandboxAdvice(folder));
         }
     }
 

@@ -36,12 +36,14 @@ final class DiskReport {
     private final LastingProblem missing;
     private final LastingProblem stalled;
     private final LastingProblem recovered;
+    private final LastingProblem unlisted;
 
     DiskReport(PackingStore store, Executors executors) {
         this.store = store;
         failed = new LastingProblem("disk-failed", Duration.ZERO, executors);
         missing = new LastingProblem("disk-files-missing", Duration.ZERO, executors);
         recovered = new LastingProblem("disk-blocks-recovered", Duration.ZERO, executors);
+        unlisted = new LastingProblem("disk-unlisted", Duration.ZERO, executors);
         stalled = new LastingProblem("disk-move-stalled", STALL_GRACE, executors);
     }
 
@@ -69,8 +71,21 @@ final class DiskReport {
                                         + "; put the files back, or wait until their blocks are fetched from other holders and run \"ipfs gc\""));
         all.addAll(stalled.look(
                 move == null ? null : "blocks cannot be moved: " + move + "; see \"ipfs-cluster-ctl disks ls\""));
+        all.addAll(unlisted.look(describeUnlisted()));
         all.addAll(recovered.look(describeRecovered()));
         return all;
+    }
+
+    private @Nullable String describeUnlisted() {
+        for (BlockDisk disk : store.disks().diskSet().all()) {
+            if (disk.isUnlistedDataDisk()
+                    && disk.isWritable()
+                    && store.disks().catalog().totals(disk.id()).segments() > 0) {
+                return "the disk " + disk.folder()
+                        + " has blocks, but is missing from the setting disks, so it gets no new ones; run \"ipfs-cluster-ctl disks add\" to use it, or \"disks drain\" to empty it";
+            }
+        }
+        return null;
     }
 
     private @Nullable String describeRecovered() {

@@ -231,7 +231,7 @@ final class DiskSet {
         List<BlockDisk> changed = new ArrayList<>();
         for (BlockDisk disk : disks.values()) {
             BlockDisk next = withSettings(disk);
-            changed.add(next.isLeaving() ? changed.size() : 0, next);
+            changed.add(next.role() == Role.STORING ? 0 : changed.size(), next);
         }
         for (BlockDisk disk : changed) {
             disks.put(disk.id(), disk);

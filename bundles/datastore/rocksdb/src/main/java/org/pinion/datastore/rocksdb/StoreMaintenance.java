@@ -131,6 +131,7 @@ final class StoreMaintenance {
 
     /** Probes the disks and some files, and lets waiting work go on. Called every few seconds; waits for no step. */
     void tick(Executor prober) {
+        files.readAhead().clear();
         long tick = ticks.incrementAndGet();
         disks.watch(prober, tick % TICKS_PER_TEST_WRITE == 0);
 

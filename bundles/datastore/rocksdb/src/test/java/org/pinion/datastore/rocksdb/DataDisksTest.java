@@ -297,4 +297,18 @@ class DataDisksTest {
             TestStore.assertIndexIsConsistent(small.store);
         }
     }
+
+    @Test
+    void aDiskThatIsMissingFromTheSettingsKeepsItsBlocksAndGetsNoNewOnes() throws IOException {
+        test.open(a).put(0, 10);
+        long before = TestStore.segmentBytes(a.folder());
+
+        test.configure();
+        test.restart();
+        test.put(10, 20);
+        test.settle();
+
+        assertThat(TestStore.segmentBytes(a.folder())).isEqualTo(before);
+        test.assertHas(IntStream.range(0, 20));
+    }
 }

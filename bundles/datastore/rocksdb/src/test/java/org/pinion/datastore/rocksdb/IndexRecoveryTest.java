@@ -241,4 +241,25 @@ class IndexRecoveryTest {
                         "rocksdb/damaged-log-1 (",
                         "b/packs/damaged-log-1-1 (" + (20L * STORED + 2 * SegmentFormat.HEADER_BYTES) + " bytes)");
     }
+
+    @Test
+    void aRestoredDiskWhoseSegmentHasTheNumberOfALaterOneIsRecovered() throws IOException {
+        DiskSetting only = test.disk("only", 64);
+        test.open(only);
+        Path index = test.snapshot(test.folder);
+        Path empty = test.snapshot(only.folder());
+        test.put(0, 4);
+        Path first = test.snapshot(only.folder());
+        test.restore(test.folder, index);
+        test.restore(only.folder(), empty);
+        test.restart();
+        test.put(4, 8);
+
+        test.restore(only.folder(), first);
+        test.restart();
+        test.settle();
+
+        test.assertHas(IntStream.range(0, 4));
+        assertThat(test.unavailable()).containsExactlyInAnyOrder(4, 5, 6, 7);
+    }
 }

@@ -248,7 +248,7 @@ class SegmentsTest {
                     .as("step %d", step)
                     .isEqualTo(model.get(at));
         }
-        test.configure(test.disk("c", 64));
+        test.configure(TestStore.draining(a), TestStore.draining(b), test.disk("c", 64));
         test.settle();
 
         IntStream.range(0, 100)

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -170,5 +171,18 @@ class SickDiskTest {
         assertThat(test.report(sick).freeBytes()).isZero();
         test.assertHas(IntStream.range(0, 8));
         assertRecovers();
+    }
+
+    @Test
+    void consecutiveBlocksAreReadInOneCallAndNotKeptBeyondATick() {
+        AtomicInteger reads = new AtomicInteger();
+        faults.fault = (access, path) -> reads.incrementAndGet();
+        test.assertHas(IntStream.range(0, 3));
+        assertThat(reads).hasValue(2);
+
+        test.store.maintenance().tick();
+        reads.set(0);
+        test.assertHas(IntStream.of(3));
+        assertThat(reads).hasValue(1);
     }
 }

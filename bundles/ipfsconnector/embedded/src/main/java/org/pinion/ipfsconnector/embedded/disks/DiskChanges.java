@@ -97,7 +97,9 @@ final class DiskChanges {
                 if (kept.code() != ErrorCode.BAD_REQUEST) {
                     throw kept;
                 }
-                return folder + " can still be read, so it is drained first, and leaves \"disks ls\" when it is empty.";
+                set(folder, folder + "=" + DiskSetting.DRAIN);
+                return folder
+                        + " can still be read, so it is drained first. When \"disks ls\" shows it as drained, run \"disks rm\" again.";
             }
         }
         return folder + " is removed.";
