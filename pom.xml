@@ -963,6 +963,7 @@
             <environmentVariables>
               <!-- No peer that a test makes asks anybody outside of this machine. -->
               <CLUSTER_EMBEDDED_ROUTING>none</CLUSTER_EMBEDDED_ROUTING>
+              <PINION_IPV6>false</PINION_IPV6>
               <CLUSTER_PORTMAPPING>false</CLUSTER_PORTMAPPING>
               <!-- No test talks to the cluster that the developer has signed in to. -->
               <PINION_CONTEXTS>${project.build.directory}/contexts.json</PINION_CONTEXTS>

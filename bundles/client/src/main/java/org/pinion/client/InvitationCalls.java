@@ -33,6 +33,14 @@ public final class InvitationCalls {
         return calls.request("POST", "/invitations").with("expire-in", lifetime).one(NewInvitation.class);
     }
 
+    /** The same for a peer that reaches the contacted one at an outer address: {@code HOST}, {@code HOST:PORT} or a multiaddress. */
+    public NewInvitation create(Duration lifetime, String address) {
+        return calls.request("POST", "/invitations")
+                .with("expire-in", lifetime)
+                .with("address", address)
+                .one(NewInvitation.class);
+    }
+
     /** The open invitations of the contacted peer. */
     public List<OpenInvitation> list() {
         return calls.request("GET", "/invitations").list(OpenInvitation.class);

@@ -87,10 +87,13 @@ final class Admission {
     }
 
     /** A relay is of no use to a guest, who lacks the secret of the relay's network. */
+    static boolean acceptsGuests(Multiaddr address) {
+        return (address.has("tcp") || address.has("dnsaddr")) && !address.has("p2p-circuit");
+    }
+
     private static List<Multiaddr> dialable(List<Multiaddr> addresses) {
-        List<Multiaddr> direct = addresses.stream()
-                .filter(address -> (address.has("tcp") || address.has("dnsaddr")) && !address.has("p2p-circuit"))
-                .toList();
+        List<Multiaddr> direct =
+                addresses.stream().filter(Admission::acceptsGuests).toList();
         boolean onlyLoopback = direct.stream().allMatch(Admission::isLoopback);
         return direct.stream()
                 .filter(address -> onlyLoopback || !isLoopback(address))

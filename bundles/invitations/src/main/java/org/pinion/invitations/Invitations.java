@@ -96,21 +96,29 @@ public final class Invitations implements EndpointProvider {
                                 "Creates an invitation with which one new peer joins: ipfs-cluster-service init --join INVITATION")
                         .tag(TAG)
                         .sensitive()
-                        .parameters(Parameter.query(
-                                EXPIRE_IN,
-                                ApiSchema.STRING.with("default", "24h"),
-                                "How long the invitation is valid, such as 30m; at most 720h"))
+                        .parameters(
+                                Parameter.query(
+                                        EXPIRE_IN,
+                                        ApiSchema.STRING.with("default", "24h"),
+                                        "How long the invitation is valid, such as 30m; at most 720h"),
+                                Parameter.query(
+                                        "address",
+                                        ApiSchema.STRING,
+                                        "Where the new peer reaches this one, if not at its own addresses: HOST, HOST:PORT or a multiaddress; up to four, separated by commas"))
                         .response(Documents.json(NewInvitation.class))
                         .command(EndpointCommand.of("peers invite")
                                 .example("{}", "prints an invitation that is valid for a day")
                                 .example("{} --expire-in 30m", "prints one for half an hour")
+                                .example(
+                                        "{} --address a.example.org",
+                                        "prints one for a peer that reaches this one through NAT")
                                 .describedAs(
                                         "On the new machine, run \"ipfs-cluster-service init --join INVITATION\" and then \"ipfs-cluster-service daemon\". Each machine needs its own invitation, and has to reach this peer."
-                                                + " Behind NAT or in a container, set cluster.announce_multiaddress first. The "
+                                                + " Behind NAT or in a container, give the outer address with --address. The "
                                                 + "first peer that uses the invitation receives the cluster secret, so keep it "
                                                 + "private.")
                                 .shownAs("{invitation}"))
-                        .jsonOf((self, call) -> self.create(call.text(EXPIRE_IN))),
+                        .jsonOf((self, call) -> self.create(call.text(EXPIRE_IN), call.text("address"))),
                 Endpoint.get("InvitationList", "/invitations", "Lists the open invitations of this peer")
                         .tag(TAG)
                         .response(Documents.lines(OpenInvitation.class))
@@ -162,7 +170,7 @@ public final class Invitations implements EndpointProvider {
                         .jsonOf((self, call) -> self.distrust(call.text("peer"))));
     }
 
-    NewInvitation create(String expireIn) {
+    NewInvitation create(String expireIn, String outer) {
         Duration lifetime = GoDuration.parse(expireIn);
         if (lifetime.compareTo(MIN_LIFETIME) < 0 || lifetime.compareTo(MAX_LIFETIME) > 0) {
             throw new IllegalArgumentException(EXPIRE_IN + " is " + expireIn + "; it must be between 1s and 720h");
@@ -174,6 +182,10 @@ public final class Invitations implements EndpointProvider {
                     ErrorCode.BAD_REQUEST,
                     "this peer has no TCP address at which a new peer could join; add one to"
                             + " cluster.listen_multiaddress or cluster.announce_multiaddress");
+        }
+        if (!outer.isBlank()) {
+            addresses =
+                    OuterAddresses.parse(outer, addresses.get(0).value("tcp").orElse("9096"));
         }
         Entry entry = store.create(lifetime);
         server.updateKeys();

@@ -81,6 +81,14 @@ public final class JoinClient implements InvitationRedeemer {
         }
     }
 
+    @Override
+    public List<Multiaddr> addressesIn(String text) {
+        Invitation invitation = Invitation.parse(text);
+        return invitation.addresses().stream()
+                .map(address -> address.withPeerId(invitation.inviter()))
+                .toList();
+    }
+
     /** Dials even if the invitation has expired by this machine's clock, which may be wrong. */
     private Connection connect(GuestAccess guests, Invitation invitation) throws InterruptedIOException {
         try {
@@ -98,7 +106,7 @@ public final class JoinClient implements InvitationRedeemer {
                     ErrorCode.UNAVAILABLE,
                     "joining: the inviting peer is unreachable at " + addresses(invitation)
                             + ". Check that it is running"
-                            + " and that its cluster port is open to this machine, then run the command again ("
+                            + " and that its cluster port is open to this machine, then run the command again. If it is behind NAT or in a container, get an invitation with its outer address: \"ipfs-cluster-ctl peers invite --address HOST\" ("
                             + reason(e) + ")",
                     e);
         }

@@ -135,7 +135,7 @@ final class InvitingPeer implements AutoCloseable {
     }
 
     String invite() {
-        return invitations.create("1h").invitation();
+        return invitations.create("1h", "").invitation();
     }
 
     /** Connects as a member with the identity in a folder does, and returns when this peer has stored that. */

@@ -468,8 +468,8 @@ class JoinTest {
     @Test
     void revokedAndExpiredInvitationsAndAStoppedInviterLeaveNoFiles() throws IOException {
         InvitingPeer inviter = inviter();
-        NewInvitation revoked = inviter.invitations.create("1h");
-        String expiring = inviter.invitations.create("1s").invitation();
+        NewInvitation revoked = inviter.invitations.create("1h", "");
+        String expiring = inviter.invitations.create("1s", "").invitation();
         inviter.invitations.revoke(revoked.id());
         assertRefused(revoked.invitation(), "it was revoked");
 
@@ -519,10 +519,49 @@ class JoinTest {
     void theLifetimeAndTheNumberOfInvitationsAreBounded() throws IOException {
         InvitingPeer inviter = inviter();
         for (String lifetime : List.of("0s", "-1h", "721h", "soon")) {
-            assertThatThrownBy(() -> inviter.invitations.create(lifetime)).hasMessageContaining(lifetime);
+            assertThatThrownBy(() -> inviter.invitations.create(lifetime, "")).hasMessageContaining(lifetime);
         }
         IntStream.range(0, InvitationStore.MAX_OPEN).forEach(i -> inviter.invite());
 
         assertThatThrownBy(inviter::invite).hasMessageContaining("100 open invitations");
+    }
+
+    @Test
+    void aNewPeerInheritsPrivacyAndTheSwarmKeyAndCannotJoinBesideKubo() throws IOException {
+        InvitingPeer inviter = inviter(
+                "crdt", "embedded", Map.of("CLUSTER_PRIVATE", "true", "CLUSTER_EMBEDDED_SWARMKEY", "cd".repeat(32)));
+
+        join("new", inviter.invite(), options("", false, Map.of("CLUSTER_PRIVATE", "false")));
+
+        assertThat(values("new", "cluster").bool("private")).isTrue();
+        assertThat(values("new", EMBEDDED).text("swarm_key")).isEqualTo("cd".repeat(32));
+        assertThat(values("new", EMBEDDED).texts("routing_bootstrap")).isEmpty();
+        assertThatThrownBy(() -> join("kubo", inviter.invite(), options("kubo", false, Map.of())))
+                .hasMessageContaining("a private cluster needs --ipfs embedded");
+    }
+
+    @Test
+    void aNewPeerKeepsTheOuterAddressOfItsInvitation() throws IOException {
+        InvitingPeer inviter = inviter();
+        String port = inviter.host.addresses().get(0).value("tcp").orElseThrow();
+
+        join("new", inviter.invitations.create("1h", "localhost").invitation());
+
+        assertThat(values("new", "cluster").texts("peer_addresses"))
+                .containsExactly("/dns/localhost/tcp/" + port + "/p2p/" + inviter.host.id());
+    }
+
+    @Test
+    void anOuterAddressIsAHostOrAMultiaddress() {
+        assertThat(OuterAddresses.parse("203.0.113.7, [2001:db8::7]:1,a.example.org:2,/dns4/b/tcp/3/ws", "9096"))
+                .map(Object::toString)
+                .containsExactly(
+                        "/ip4/203.0.113.7/tcp/9096",
+                        "/ip6/2001:db8::7/tcp/1",
+                        "/dns/a.example.org/tcp/2",
+                        "/dns4/b/tcp/3/ws");
+        for (String wrong : List.of("https://a.example.org", "a:70000", "1.2.3", "/ip4/1.2.3.4/udp/1", "a,")) {
+            assertThatThrownBy(() -> OuterAddresses.parse(wrong, "9096")).hasMessageContaining("use a host such as");
+        }
     }
 }

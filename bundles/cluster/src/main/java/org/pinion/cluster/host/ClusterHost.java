@@ -134,6 +134,7 @@ public final class ClusterHost {
             openedWith = added.settings();
             host.configure(added.settings());
             host.configureNatTraversal(added);
+            host.announcePrivacy(added.isPrivate());
             discover(discoveries.now());
             return;
         }
@@ -205,6 +206,7 @@ public final class ClusterHost {
         openedWith = settings;
         RunningHost open = RunningHost.open(context, dependencies, settings, prefersTls);
         host = open;
+        open.announcePrivacy(config != null && config.isPrivate());
         open.configureNatTraversal(config);
         if (routing != null) {
             open.route(routing);

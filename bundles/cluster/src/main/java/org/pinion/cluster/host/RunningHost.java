@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.cluster.common.ClusterLog;
+import org.pinion.cluster.common.ContentRecipients;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.ConnectionLimits;
@@ -77,6 +78,7 @@ final class RunningHost {
     private @Nullable ServiceRegistration<?> routingService;
     private @Nullable LocalDiscoveries discovering;
     private @Nullable Registration discovery;
+    private boolean announcesPrivacy;
 
     /**
      * What is needed to open a host.
@@ -158,6 +160,16 @@ final class RunningHost {
     void configureNatTraversal(@Nullable ClusterConfig config) {
         host.relay(config != null && config.relays());
         host.mapPorts(config != null && config.mapsPorts());
+    }
+
+    /** Tells the other peers whether this one is private. */
+    void announcePrivacy(boolean isPrivate) {
+        if (isPrivate && !announcesPrivacy) {
+            host.handle(ContentRecipients.PRIVATE_PROTOCOL, stream -> stream.close());
+        } else if (!isPrivate) {
+            host.unhandle(ContentRecipients.PRIVATE_PROTOCOL);
+        }
+        announcesPrivacy = isPrivate;
     }
 
     private static void acceptOtherSecrets(Host host, Secrets secrets) {

@@ -13,31 +13,55 @@
  */
 package org.pinion.cluster.membership;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.ContentRecipients;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
+import org.pinion.spi.ipfsconnector.MemberLinks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinRetries;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.query.PeerNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Connects this peer's IPFS node to those of the members, because it fetches content from connected nodes. A node that
- * is not connected is redialled with backoff. All methods are called in the lane that the constructor gets.
+ * is not connected is redialled with backoff, and then reported. All methods but {@link #problems} are called in the lane that the constructor gets.
  */
-final class IpfsNodeDialer {
+final class IpfsNodeDialer implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     /** The most rounds between two attempts. */
     private static final int LONGEST_PAUSE = 30;
 
+    /** A node is reported after so many failed dials, which take about a minute. */
+    private static final int REPORTED_FAILURES = 4;
+
+    private final LocalPeer peer;
+    private final Part<TrustPolicy> trust;
+    private final Part<PeerNames> names;
+    private final Part<IpfsConnector> connector;
+    private final ContentRecipients recipients;
+    private final LastingProblem apart;
     private final Part<PinTracker> tracker;
     private final Part<IpfsSwarm> swarm;
     private final Executor lane;
@@ -45,12 +69,23 @@ final class IpfsNodeDialer {
     /** The members whose node is not known to be connected, each with the number of failed dials. */
     private final Map<PeerId, Integer> unconnected = new HashMap<>();
 
+    /** The members to ask again, because their node may have stopped or moved. */
+    private final Set<PeerId> doubted = new HashSet<>();
+
     private long round;
+    private boolean nodeResponds;
+    private volatile List<Problem> problems = List.of();
 
     /** An IPFS node. Each of its addresses ends in its id. */
     private record Node(PeerId id, List<Multiaddr> addresses) {}
 
     IpfsNodeDialer(LocalPeer peer, Executor lane) {
+        this.peer = peer;
+        trust = peer.part(TrustPolicy.class);
+        names = peer.part(PeerNames.class);
+        connector = peer.part(IpfsConnector.class);
+        recipients = new ContentRecipients(peer);
+        apart = new LastingProblem("ipfs-apart", Duration.ZERO, peer.executors());
         tracker = peer.part(PinTracker.class);
         swarm = peer.part(IpfsSwarm.class);
         this.lane = lane;
@@ -58,32 +93,58 @@ final class IpfsNodeDialer {
 
     /** Whether the IPFS node of a member is known. */
     boolean knows(PeerId member) {
-        return nodes.containsKey(member);
+        return nodes.containsKey(member) && !doubted.contains(member);
     }
 
     /** Forgets the node of a member that has disconnected. */
     void forget(PeerId member) {
         nodes.remove(member);
+        doubted.remove(member);
         unconnected.remove(member);
     }
 
-    /**
-     * Records and dials the node that a member reports. Does nothing if the member does not know its node's addresses
-     * yet.
-     */
+    /** Records and dials the node that a member reports, or forgets it if it is not running. */
     void learn(PeerId member, @Nullable IpfsId reported) {
         PeerId id = reported == null ? null : reported.id();
-        if (reported == null || id == null || reported.addresses().isEmpty()) {
+        if (reported == null
+                || id == null
+                || reported.addresses().isEmpty()
+                || !reported.error().isEmpty()) {
+            forget(member);
             return;
         }
         Node node = new Node(id, dialable(id, reported.addresses()));
-        nodes.put(member, node);
-        unconnected.put(member, 0);
-        dial(member, node);
+        doubted.remove(member);
+        if (!node.equals(nodes.put(member, node))) {
+            introduceMembers();
+            unconnected.putIfAbsent(member, 0);
+            dial(member, node);
+        }
+    }
+
+    private void introduceMembers() {
+        if (swarm.now() instanceof MemberLinks links) {
+            List<MemberLinks.Member> members = new ArrayList<>();
+            for (Map.Entry<PeerId, Node> one : nodes.entrySet()) {
+                members.add(new MemberLinks.Member(
+                        one.getKey(),
+                        one.getValue().id(),
+                        one.getValue().addresses(),
+                        isTrusted(one.getKey()),
+                        recipients.keepsContentPrivate(one.getKey())));
+            }
+            links.setMembers(members);
+        }
+    }
+
+    private boolean isTrusted(PeerId member) {
+        TrustPolicy policy = trust.now();
+        return policy != null && policy.isTrusted(member);
     }
 
     /** Dials all nodes, because this peer's IPFS node was replaced and has no connections. */
     void dialAll() {
+        introduceMembers();
         nodes.forEach((member, node) -> {
             unconnected.put(member, 0);
             dial(member, node);
@@ -93,6 +154,16 @@ final class IpfsNodeDialer {
     /** Called once a round: redials the nodes whose backoff has elapsed. */
     void redialDue() {
         round++;
+        introduceMembers();
+        IpfsSwarm ours = swarm.now();
+        // Listing the peers of a daemon is expensive.
+        if (ours != null
+                && !nodes.isEmpty()
+                && (ours instanceof MemberLinks || !problems.isEmpty() || round % LONGEST_PAUSE == 0)) {
+            ours.swarmPeers().thenAccept(connected -> lane.execute(() -> compareWith(connected)));
+        }
+        problems = apart.look(unconnected.isEmpty() ? null : describeUnreachable());
+
         for (Map.Entry<PeerId, Integer> waiting : Map.copyOf(unconnected).entrySet()) {
             Node node = nodes.get(waiting.getKey());
             int tries = waiting.getValue();
@@ -100,6 +171,71 @@ final class IpfsNodeDialer {
                 dial(waiting.getKey(), node);
             }
         }
+    }
+
+    private void compareWith(List<PeerId> connected) {
+        nodes.forEach((member, node) -> {
+            if (!connected.contains(node.id())) {
+                // A follower redials from its side, and a connection manager may have dropped it on purpose.
+                if (isTrusted(member) && unconnected.putIfAbsent(member, 0) == null) {
+                    dial(member, node, () -> unconnected.remove(member));
+                }
+            } else if (unconnected.containsKey(member)) {
+                reached(member);
+            }
+        });
+    }
+
+    /** Untrusted peers are left out, because nobody here can open a volunteer's ports. */
+    private @Nullable String describeUnreachable() {
+        List<PeerId> members = unconnected.keySet().stream()
+                .filter(member -> unconnected.getOrDefault(member, 0) >= REPORTED_FAILURES && isTrusted(member))
+                .sorted()
+                .toList();
+        Node node = members.isEmpty() ? null : nodes.get(members.get(0));
+        if (node == null || !nodeResponds) {
+            return null;
+        }
+        String other = name(members.get(0));
+        if (!recipients.contains(members.get(0))) {
+            return other + " gets no content from " + name(peer.id())
+                    + ", because it is not private; run \"config set cluster.private true\", which needs the embedded node of 0.2.0 there";
+        }
+        String ports = node.addresses().stream()
+                .flatMap(address -> address.value("tcp").stream())
+                .distinct()
+                .limit(3)
+                .collect(Collectors.joining(" or "));
+        return "the IPFS nodes of " + name(peer.id()) + " and " + other + " cannot connect, so they cannot copy content"
+                + (members.size() > 1 ? " (nor can " + (members.size() - 1) + " more)" : "")
+                + "; open " + (ports.isEmpty() ? "the IPFS port" : "TCP port " + ports) + " of " + other
+                + ", and check the addresses that its node announces and filters";
+    }
+
+    private String name(PeerId member) {
+        PeerNames known = names.now();
+        return known == null ? member.toString() : known.name(member);
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return problems;
+    }
+
+    /** Not for a connection that is merely renewed, because it retries all failed pins. */
+    private void reached(PeerId member) {
+        unconnected.remove(member);
+        if (tracker.now() instanceof PinRetries retries) {
+            retries.nodeCame();
+        }
+    }
+
+    /** Several peers can share one daemon. */
+    private CompletableFuture<Boolean> isOwn(Node node) {
+        IpfsConnector ours = connector.now();
+        return ours == null
+                ? CompletableFuture.completedFuture(false)
+                : ours.id().thenApply(id -> Objects.equals(node.id(), id.id()));
     }
 
     /** The addresses of an IPFS node, each ending in its id. */
@@ -110,19 +246,24 @@ final class IpfsNodeDialer {
     }
 
     private void dial(PeerId member, Node node) {
+        dial(member, node, () -> reached(member));
+    }
+
+    private void dial(PeerId member, Node node, Runnable onSuccess) {
         IpfsSwarm ours = swarm.now();
         if (ours == null) {
             return; // dialAll is called when an IPFS connector appears
         }
         ours.connect(node.addresses())
                 .thenCompose(tried -> ours.swarmPeers())
+                .thenCompose(connected ->
+                        connected.contains(node.id()) ? CompletableFuture.completedFuture(true) : isOwn(node))
                 .whenComplete((connected, failure) -> lane.execute(() -> {
-                    if (failure == null && connected != null && connected.contains(node.id())) {
-                        unconnected.remove(member);
-                        if (this.tracker.now() instanceof PinRetries tracker) {
-                            tracker.nodeCame();
-                        }
+                    nodeResponds = failure == null;
+                    if (failure == null && connected) {
+                        onSuccess.run();
                     } else if (unconnected.computeIfPresent(member, (same, tries) -> tries + 1) != null) {
+                        doubted.add(member);
                         LOG.debug("the IPFS node of {} is not connected yet", member, failure);
                     }
                 }));

@@ -40,6 +40,7 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
@@ -98,6 +99,11 @@ final class MemberDiscovery implements HostListener {
         lane = executors.lane("cluster.peers", MAX_QUEUED);
         nodes = new IpfsNodeDialer(peer, lane);
         job = peer.job("peers.discovery", JobScope.EVERY_PEER).on(lane).build(this::round);
+    }
+
+    /** Reports the members whose IPFS nodes cannot be reached. */
+    ProblemSource nodeProblems() {
+        return nodes;
     }
 
     /** Starts the periodic rounds that retry whatever failed. */

@@ -72,6 +72,7 @@ public final class MembershipModule {
         services.add(PeerRemoval.class, remover);
         remover.answer();
         services.add(ProblemSource.class, notices);
+        services.add(ProblemSource.class, discovery.nodeProblems());
         services.add(EventHook.class, new LeaveOnShutdown(peer, remover, wasReady));
     }
 

@@ -14,6 +14,7 @@
 package org.pinion.cluster.placement;
 
 import java.util.function.Predicate;
+import org.pinion.cluster.common.ContentRecipients;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.ClusterBoundary;
 import org.pinion.ipld.multiformats.PeerId;
@@ -25,9 +26,11 @@ import org.pinion.spi.part.Part;
 public final class AllocationEligibility {
     private final Part<TrustPolicy> trust;
     private final ClusterBoundary boundary;
+    private final ContentRecipients recipients;
 
     public AllocationEligibility(LocalPeer peer) {
         trust = peer.part(TrustPolicy.class);
+        recipients = new ContentRecipients(peer);
         boundary = new ClusterBoundary(peer);
     }
 
@@ -38,7 +41,11 @@ public final class AllocationEligibility {
 
     /** The filter for the peers that receive the blocks of a pin that goes everywhere. */
     Predicate<PeerId> members() {
-        return boundary.members();
+        return boundary.members().and(this::mayGetContent);
+    }
+
+    boolean mayGetContent(PeerId peer) {
+        return recipients.contains(peer);
     }
 
     private Predicate<PeerId> byTrust(ClusterSettings settings) {

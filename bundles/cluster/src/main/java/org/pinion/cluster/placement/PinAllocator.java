@@ -290,6 +290,9 @@ public final class PinAllocator implements Placement {
         if (isDead(monitor, peer, now)) {
             return "is offline";
         }
+        if (!eligibility.mayGetContent(peer)) {
+            return "is not a trusted peer with cluster.private";
+        }
         if (!eligibility.members().test(peer)) {
             return "is not a member of this cluster";
         }

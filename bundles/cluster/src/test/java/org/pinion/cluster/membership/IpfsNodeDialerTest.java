@@ -14,9 +14,11 @@
 package org.pinion.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,8 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.IpfsId;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 
 class IpfsNodeDialerTest {
@@ -108,5 +112,55 @@ class IpfsNodeDialerTest {
         for (int i = 0; i < count; i++) {
             nodes.redialDue();
         }
+    }
+
+    @Test
+    void aNodeThatStaysUnreachableIsReportedWithBothPeersAndItsPortUntilItConnects() {
+        fakes.services.put(TrustPolicy.class, trusting(true));
+        nodes.learn(MEMBER, TOLD);
+        rounds(2);
+        assertThat(nodes.problems()).isEmpty();
+
+        rounds(4);
+        assertThat(nodes.problems())
+                .singleElement()
+                .extracting(Problem::text)
+                .asString()
+                .contains(fakes.peer.id() + " and " + MEMBER, "TCP port 4001");
+        assertThat(nodes.knows(MEMBER))
+                .as("its addresses are taken for current")
+                .isFalse();
+
+        swarm.connected.add(NODE);
+        rounds(1);
+        assertThat(nodes.problems()).isEmpty();
+    }
+
+    @Test
+    void neitherAVolunteersNodeNorOneThatHasStoppedIsReported() {
+        fakes.services.put(TrustPolicy.class, trusting(false));
+        nodes.learn(MEMBER, TOLD);
+        rounds(10);
+        assertThat(nodes.problems()).isEmpty();
+
+        fakes.services.put(TrustPolicy.class, trusting(true));
+        nodes.learn(MEMBER, new IpfsId(NODE, TOLD.addresses(), "connection refused"));
+        rounds(10);
+        assertThat(nodes.problems()).isEmpty();
+    }
+
+    @Test
+    void aConnectionThatWasLostIsMadeAgain() {
+        swarm.connected.add(NODE);
+        nodes.learn(MEMBER, TOLD);
+        swarm.connected.clear();
+
+        rounds(30);
+
+        assertThat(swarm.dialled).hasSizeGreaterThan(1);
+    }
+
+    private static TrustPolicy trusting(boolean everybody) {
+        return stub(TrustPolicy.class, Map.of("isTrusted", arguments -> everybody));
     }
 }

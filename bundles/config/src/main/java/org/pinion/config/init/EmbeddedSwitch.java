@@ -90,7 +90,8 @@ public final class EmbeddedSwitch implements NodeSwitch {
             PrivateFiles.writeAtomically(file, JsonTree.pretty(document.json(), 2));
         }
         lines.add("The embedded node has Kubo's peer ID " + PeerId.of(key) + ", but not its blocks yet. Start Kubo with"
-                + " --offline and another API port, start this peer, and run: ipfs-cluster-ctl import kubo ADDRESS");
+                + " --offline and another API port, start this peer, and run: ipfs-cluster-ctl import kubo "
+                + (kubo.isInPrivateNetwork() ? "--from-private " : "") + "ADDRESS");
         return lines;
     }
 

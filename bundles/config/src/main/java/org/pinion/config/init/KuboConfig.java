@@ -43,6 +43,7 @@ final class KuboConfig {
     private static final Pattern LISTENER = Pattern.compile("/ip[46]/[^/]+/(tcp/\\d+|udp/\\d+/quic-v1)");
 
     private final Path file;
+    private final String swarmKey;
     private final Map<String, @Nullable Object> json;
 
     KuboConfig(Path repository) throws IOException {
@@ -50,10 +51,8 @@ final class KuboConfig {
         if (!Files.isRegularFile(file)) {
             throw new IllegalArgumentException(repository + " is not a Kubo repository: it has no file \"config\"");
         }
-        if (Files.exists(repository.resolve("swarm.key"))) {
-            throw new IllegalArgumentException(repository + " has a swarm.key. The embedded node cannot join a private"
-                    + " IPFS network, and would serve the content to anyone; keep this peer beside Kubo");
-        }
+        Path keyFile = repository.resolve("swarm.key");
+        swarmKey = Files.notExists(keyFile) ? "" : SwarmKeyFile.read(keyFile);
         json = ServiceFile.parse(file);
     }
 
@@ -68,6 +67,10 @@ final class KuboConfig {
             throw new IllegalArgumentException(file + ": Identity.PrivKey does not belong to Identity.PeerID");
         }
         return key;
+    }
+
+    boolean isInPrivateNetwork() {
+        return !swarmKey.isEmpty();
     }
 
     boolean requiresApiToken() {
@@ -94,6 +97,9 @@ final class KuboConfig {
             notes.add("not taken over: Routing.Type " + routing + "; routing is none until you set it");
             routing = "none";
         }
+        if (isInPrivateNetwork()) {
+            settings.put("swarm_key", swarmKey);
+        }
         settings.put("routing", routing);
         settings.put("routing_bootstrap", withDefaults("routing_bootstrap", texts(value("Bootstrap"))));
         Object routers = value("Routing.DelegatedRouters");
@@ -114,9 +120,10 @@ final class KuboConfig {
         return settings;
     }
 
-    /** Kubo writes {@code auto} for its defaults. */
-    private static List<String> withDefaults(String key, List<String> values) {
+    /** Kubo writes {@code auto} for its defaults, which are of no use in a private network. */
+    private List<String> withDefaults(String key, List<String> values) {
         return values.stream()
+                .filter(value -> !(isInPrivateNetwork() && value.equals("auto")))
                 .flatMap(value -> value.equals("auto")
                         ? PeerInitializer.KUBO_DEFAULTS.getOrDefault(key, List.of()).stream()
                         : Stream.of(value))

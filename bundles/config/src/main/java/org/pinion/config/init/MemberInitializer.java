@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.file.PrivateFiles;
@@ -71,7 +72,7 @@ public final class MemberInitializer {
             throw e;
         }
         try {
-            return write(MemberTemplate.parse(document));
+            return write(MemberTemplate.parse(document), redeemer.addressesIn(invitation));
         } catch (IllegalArgumentException e) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
@@ -134,7 +135,7 @@ public final class MemberInitializer {
         }
     }
 
-    private InitResult write(MemberTemplate template) throws IOException {
+    private InitResult write(MemberTemplate template, List<Multiaddr> inviter) throws IOException {
         String ipfs = options.ipfs();
         if (ipfs.isEmpty()) {
             ipfs = template.embedded() ? "embedded" : "kubo";
@@ -147,12 +148,23 @@ public final class MemberInitializer {
         } else if (!template.embedded() && environment.putIfAbsent(ROUTING, "none") == null) {
             lines.add(
                     "the embedded IPFS node has \"routing\": \"none\", because the inviting peer's Kubo may be private."
-                            + " It cannot join a swarm that has a swarm key.");
+                            + " If it has a swarm.key, run init again with --force and --swarm-key.");
         }
         if (template.secret().isEmpty()) {
             environment.putIfAbsent("CLUSTER_SECRET", "");
         }
-        InitOptions member = options(template.consensus(), ipfs, template.peers(), environment);
+        List<Multiaddr> outer = inviter.stream()
+                .filter(address -> !template.peers().contains(address))
+                .toList();
+        if (!outer.isEmpty()) {
+            // The peerstore keeps only the addresses that a peer knows of itself.
+            environment.putIfAbsent(
+                    "CLUSTER_PEERADDRESSES",
+                    outer.stream().map(Multiaddr::toString).collect(Collectors.joining(",")));
+        }
+        List<Multiaddr> peers =
+                Stream.concat(outer.stream(), template.peers().stream()).toList();
+        InitOptions member = options(template.consensus(), ipfs, peers, environment);
         InitResult result = new PeerInitializer(folder, member).createMember(template);
         List<String> all = new ArrayList<>(result.lines());
         all.addAll(lines);

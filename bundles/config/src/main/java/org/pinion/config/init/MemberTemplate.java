@@ -56,7 +56,19 @@ public record MemberTemplate(
 
     /** The keys that decide whether and how the IPFS node takes part in the public network. */
     private static final Set<String> NODE_PRIVACY = Set.of(
-            "routing", "routing_bootstrap", "routing_endpoints", "http_retrieval", "port_mapping", "provide_strategy");
+            "routing",
+            "routing_bootstrap",
+            "routing_endpoints",
+            "http_retrieval",
+            "port_mapping",
+            "provide_strategy",
+            "swarm_key");
+
+    /** Sent only if they are set, because 0.1.0 warns of every key that it does not know. */
+    private static final Set<String> RESTRICTIONS = Set.of("private", "swarm_key");
+
+    /** Under this name 0.1.0 does not find the sections and refuses to join, instead of publishing the content. */
+    private static final String PRIVATE_SECTIONS = "private_sections";
 
     /** The keys that decide whether the cluster's host announces itself to the local network and its router. */
     private static final Set<String> HOST_PRIVACY = Set.of("mdns_interval", "port_mapping");
@@ -102,7 +114,9 @@ public record MemberTemplate(
         Map<String, Object> copied = new LinkedHashMap<>();
         for (SettingKey key : section.keys()) {
             Object json = isCopied(section, key) ? key.kind().toJson(values.get(key.path())) : null;
-            if (json != null) {
+            if (json != null
+                    && !(RESTRICTIONS.contains(key.path())
+                            && json.equals(key.kind().toJson(key.fallback())))) {
                 copied.put(key.path(), json);
             }
         }
@@ -146,7 +160,7 @@ public record MemberTemplate(
         Map<String, @Nullable Object> json = JsonTree.parseObject(text);
         if (!(json.get("consensus") instanceof String consensus
                 && json.get("peers") instanceof List<?> peers
-                && json.get("sections") instanceof Map<?, ?> given)) {
+                && json.getOrDefault(PRIVATE_SECTIONS, json.get("sections")) instanceof Map<?, ?> given)) {
             throw new IllegalArgumentException("the consensus, the peers or the sections are missing");
         }
         Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
@@ -170,6 +184,9 @@ public record MemberTemplate(
     /** The document that is sent to the invited peer. */
     public String toJson() {
         List<String> addresses = peers.stream().map(Multiaddr::toString).toList();
+        boolean isRestricted = sections.values().stream()
+                .flatMap(keys -> keys.keySet().stream())
+                .anyMatch(RESTRICTIONS::contains);
         return JsonTree.compact(Map.of(
                 "consensus",
                 consensus,
@@ -179,7 +196,7 @@ public record MemberTemplate(
                 authentication,
                 "peers",
                 addresses,
-                "sections",
+                isRestricted ? PRIVATE_SECTIONS : "sections",
                 sections));
     }
 

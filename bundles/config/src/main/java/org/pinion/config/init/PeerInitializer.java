@@ -106,6 +106,7 @@ public final class PeerInitializer {
         invited = true;
         prepare();
         new TemplateMerge(folder, schema, options, sections, lines).apply(template);
+        checkPrivate();
         keepSectionsOfFeatures();
         writePeerstore();
         firstStart.invited(template.authentication());
@@ -232,15 +233,54 @@ public final class PeerInitializer {
             throw bad("overwriting " + file + ": it exists; use --force, a copy is kept");
         }
         choose();
+        if (Boolean.parseBoolean(options.environment().get("PINION_IPV6"))) {
+            listenOnIpv6("cluster", "listen_multiaddress");
+            listenOnIpv6(EMBEDDED, "listen_multiaddresses");
+        }
         if (options.randomPorts()) {
             randomPorts();
         }
         applyEnvironment();
         features(); // refuses unknown names
+        swarmKey();
         publicNetwork();
         secret();
+        checkPrivate();
         peers();
         admission();
+    }
+
+    private void listenOnIpv6(String label, String key) {
+        if (sections.containsKey(label)) {
+            List<String> ipv4 = get(label).texts(key);
+            Stream<String> ipv6 = ipv4.stream()
+                    .filter(address -> ListenAddresses.isBound(Multiaddr.parse(address)))
+                    .map(address -> address.replace("/ip4/0.0.0.0/", "/ip6/::/"));
+            get(label).set(key, Stream.concat(ipv4.stream(), ipv6).toList());
+        }
+    }
+
+    private void swarmKey() {
+        String file = options.environment().getOrDefault("PINION_SWARM_KEY_FILE", "");
+        if (file.isEmpty()) {
+            return;
+        }
+        if (!sections.containsKey(EMBEDDED)) {
+            throw bad("choosing ipfs: a swarm key is for --ipfs embedded; Kubo reads the one in its own repository");
+        }
+        try {
+            get(EMBEDDED).set("swarm_key", SwarmKeyFile.read(Path.of(file)));
+        } catch (IllegalArgumentException e) {
+            throw bad("reading the swarm key: " + e.getMessage());
+        }
+    }
+
+    private void checkPrivate() {
+        if (get("cluster").bool("private")
+                && (!sections.containsKey(EMBEDDED)
+                        || get("cluster").text("secret").isEmpty())) {
+            throw bad("making the configuration: a private cluster needs --ipfs embedded and a secret");
+        }
     }
 
     /** An operator who says which peers are trusted means no others. An invitation then sets the cluster's value. */
@@ -381,7 +421,9 @@ public final class PeerInitializer {
 
     /** Whom a node with routing asks first: as Kubo's defaults, unless the environment names others or nobody. */
     private void publicNetwork() {
-        if (!sections.containsKey(EMBEDDED) || get(EMBEDDED).text("routing").equals("none")) {
+        if (!sections.containsKey(EMBEDDED)
+                || get(EMBEDDED).text("routing").equals("none")
+                || !get(EMBEDDED).text("swarm_key").isEmpty()) {
             return;
         }
         KUBO_DEFAULTS.forEach((path, values) -> {

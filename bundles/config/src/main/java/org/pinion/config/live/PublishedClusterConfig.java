@@ -24,6 +24,7 @@ record PublishedClusterConfig(
         ClusterSettings settings,
         BackupSettings backups,
         FollowerShare share,
+        boolean isPrivate,
         boolean relays,
         boolean mapsPorts,
         boolean prefersTls,

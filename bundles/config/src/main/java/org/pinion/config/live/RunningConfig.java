@@ -174,6 +174,7 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
                 ClusterSettingsReader.of(values, flags),
                 ClusterSettingsReader.backups(values),
                 ClusterSettingsReader.share(values),
+                values.bool("private"),
                 values.bool("enable_relay_hop"),
                 values.bool("port_mapping"),
                 values.bool("prefer_tls"),

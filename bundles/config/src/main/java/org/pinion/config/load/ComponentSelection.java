@@ -165,6 +165,7 @@ public final class ComponentSelection {
                 add(section.label());
             }
         }
+        NodePrivacy.apply(loaded, active);
         if (!hasActive("informer") && !loaded.isFaulty("informer")) {
             faults.add(loaded.origin() + ": informer: no component, must be at least one, for example tags"
                     + " (error starting cluster: no informers are passed)");

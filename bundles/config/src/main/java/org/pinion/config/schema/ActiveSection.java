@@ -63,6 +63,13 @@ public record ActiveSection(
         return new ActiveSection(section.label(), section.type(), section.pid(), properties, secrets);
     }
 
+    /** The same with a further property that is true. */
+    public ActiveSection withFlag(String property) {
+        Map<String, Object> more = new TreeMap<>(properties);
+        more.put(property, true);
+        return new ActiveSection(label, type, pid, more, secrets);
+    }
+
     /** Passes on all keys of a section without a schema. Keys whose names suggest a secret are treated as secrets. */
     public static ActiveSection ofUnknown(String label, Map<?, ?> json) {
         Map<String, Object> properties = new TreeMap<>();

@@ -105,6 +105,10 @@ public final class FollowerTemplateBuilder {
                         checks.forEach(check -> warnings.addAll(check.join()));
                         List<String> addresses = addresses(self, trusted, warnings);
                         warnOfThirdPartyComponents(warnings);
+                        if (loaded.values(CLUSTER).bool("private")) {
+                            warnings.add(
+                                    "the cluster is private, so followers get the pin set but no content; \"config set cluster.private false\" makes all content public");
+                        }
                         return new FollowerTemplate(json(trusted, addresses), warnings);
                     });
         });

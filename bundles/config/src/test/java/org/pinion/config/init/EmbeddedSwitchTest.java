@@ -140,4 +140,28 @@ class EmbeddedSwitchTest {
         assertThat(peer.resolve("service.json")).hasContent(before);
         assertThat(peer.resolve("pinion/ipfs/key")).doesNotExist();
     }
+
+    @Test
+    void theNodeStaysInKubosPrivateNetwork() throws IOException {
+        init("kubo");
+        writeKuboConfig(ID, ", \"Bootstrap\": [\"auto\"]");
+        Files.writeString(kubo.resolve("swarm.key"), "/key/swarm/psk/1.0.0/\n/base16/\n" + "ab".repeat(32));
+
+        run();
+
+        assertThat(section("ipfs_connector.embedded"))
+                .contains("swarm_key=" + "ab".repeat(32), "routing_bootstrap=[]", "routing_endpoints=[]");
+    }
+
+    @Test
+    void aSwarmKeyIsReadInEveryEncodingAndAsWindowsSavesIt() throws IOException {
+        String head = "/key/swarm/psk/1.0.0/";
+        for (String text : List.of(
+                "\ufeff" + head + "\r\n/base16/\r\n" + "4A".repeat(32) + "\r\n",
+                head + "\n/base64/\n" + "SkpK".repeat(10) + "Sko=\n",
+                head + "\n/bin/\n" + "J".repeat(32))) {
+            assertThat(SwarmKeyFile.read(Files.writeString(kubo.resolve("swarm.key"), text)))
+                    .isEqualTo("4a".repeat(32));
+        }
+    }
 }

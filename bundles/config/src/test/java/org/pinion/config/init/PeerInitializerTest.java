@@ -34,9 +34,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.config.PeerFiles;
 import org.pinion.config.file.JsonTree;
+import org.pinion.config.load.ConfigRevision;
+import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.schema.ActiveSection;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.ConfigFiles.InitResult;
 
@@ -396,5 +400,44 @@ class PeerInitializerTest {
         assertThat(service()).isEqualTo("{\n  \"source\": \"http://host/cfg.json\"\n}");
         assertThat(folder(dir).resolve("peerstore")).doesNotExist();
         assertThat(folder(dir).resolve("identity.json")).exists();
+    }
+
+    @Test
+    void aMachineWithIpv6ListensOnBothFamilies() throws IOException {
+        initEmbedded(Map.of("PINION_IPV6", "true"));
+
+        assertThat(service())
+                .contains("/ip4/0.0.0.0/tcp/9096", "/ip6/::/tcp/9096", "/ip6/::/tcp/4001", "/ip6/::/udp/4001/quic-v1");
+    }
+
+    @Test
+    void aPrivateClusterKeepsWhatItNeedsToBecomePublicAndRequiresItsSecret() throws IOException {
+        initEmbedded(Map.of("CLUSTER_PRIVATE", "true"));
+
+        assertThat(service()).contains("\"private\": true", "\"routing\": \"auto\"", "bootstrap.libp2p.io");
+        assertThat(load(Map.of()).selection().active().values())
+                .filteredOn(section -> section.properties().containsKey(ClusterConfig.PRIVATE_PROPERTY))
+                .extracting(ActiveSection::label)
+                .containsExactlyInAnyOrder("ipfs_connector.embedded", "api.gateway");
+        assertThat(load(Map.of("CLUSTER_SECRET", "")).faults())
+                .singleElement()
+                .asString()
+                .contains("cluster.private needs a cluster.secret");
+    }
+
+    @Test
+    void routingThatIsSwitchedOnWithNobodyToAskGetsAWarning() throws IOException {
+        initEmbedded(Map.of("CLUSTER_EMBEDDED_ROUTING", "none"));
+
+        assertThat(load(Map.of("CLUSTER_EMBEDDED_ROUTING", "auto")).loaded().notes())
+                .anyMatch(note -> note.startsWith("warning") && note.contains("routing_bootstrap"));
+    }
+
+    private void initEmbedded(Map<String, String> environment) throws IOException {
+        init(new InitOptions("crdt", "pebble", "embedded", "", false, List.of(), false, environment));
+    }
+
+    private ConfigRevision load(Map<String, String> environment) {
+        return ConfigRevision.first(LoadedConfig.of(folder(dir), environment), DaemonFlags.NONE);
     }
 }

@@ -18,12 +18,23 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The cluster section of this peer. Registered as a service; replaced by a new one when the section changes. */
 @ProviderType
 public interface ClusterConfig {
+    /** The component property that is true in the sections of the embedded node and the gateway while the cluster {@link #isPrivate}. */
+    String PRIVATE_PROPERTY = "pinion.private";
+
+    /** The component property that is true in the section of the embedded node if {@link Secrets} has its {@code swarm_key}. */
+    String SWARM_KEY_PROPERTY = "pinion.swarm";
+
     /** The settings. */
     ClusterSettings settings();
 
     /** When copies of the pin set are made. */
     default BackupSettings backups() {
         return BackupSettings.NONE;
+    }
+
+    /** Whether content may go only to trusted peers. */
+    default boolean isPrivate() {
+        return false;
     }
 
     /** Whether this peer relays for others while it is publicly reachable. */

@@ -14,7 +14,9 @@
 package org.pinion.spi.config;
 
 import java.io.IOException;
+import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PrivateKey;
 
 /** The invited peer's side of an invitation; found by {@code ServiceLoader}. Blocks for less than a minute. */
@@ -31,6 +33,11 @@ public interface InvitationRedeemer {
      *     {@code UNAVAILABLE} if another attempt may succeed. After {@code beforeUse} has run, that attempt needs the same identity
      */
     String redeem(String invitation, PrivateKey identity, Step beforeUse) throws IOException;
+
+    /** The addresses of the inviting peer in an invitation that was redeemed; each ends in {@code /p2p}. */
+    default List<Multiaddr> addressesIn(String invitation) {
+        return List.of();
+    }
 
     /** An action of the caller. */
     @FunctionalInterface

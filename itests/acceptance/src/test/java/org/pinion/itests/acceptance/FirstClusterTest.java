@@ -115,10 +115,9 @@ class FirstClusterTest {
         ManualSection invite = ManualSection.of(PAGE, "Invite the others");
         for (String name : List.of("B", "C")) {
             run(invite.block(0).replace("the new peer", name));
-            // Without the key the node stays off the public network, as the inviting one does.
             assertThat(folder.resolve(name).resolve(".ipfs-cluster/service.json"))
                     .content()
-                    .doesNotContain("\"routing\"");
+                    .contains("\"private\": true");
         }
         await("A lists three peers", machines.get("A"), invite.block(1), "Sees 2 other peers");
     }

@@ -38,6 +38,7 @@ import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
@@ -83,6 +84,7 @@ public final class GatewayApi implements HttpApi {
     private final HttpSettingsReader reader;
     private volatile HttpSettings settings;
     private volatile AccessSettings access;
+    private volatile boolean opensPublished;
     private final EmbeddedNode node;
     private final Executors executors;
     private final Workers workers;
@@ -102,7 +104,7 @@ public final class GatewayApi implements HttpApi {
         this.serving = GatewaySettings.of(section);
         this.reader = reader;
         this.settings = read(reader, section);
-        this.access = AccessSettings.of(section).publicByDefault();
+        readAccess(section);
         this.node = new EmbeddedNode(context);
         this.executors = executors;
         this.workers = executors.workers("api.gateway", MAX_RUNNING, MAX_WAITING);
@@ -118,7 +120,19 @@ public final class GatewayApi implements HttpApi {
         serving = GatewaySettings.of(section);
         fetched.setLimit(serving.cacheBytes());
         settings = read(reader, section);
-        access = AccessSettings.of(section).publicByDefault();
+        readAccess(section);
+    }
+
+    private void readAccess(Map<String, Object> section) {
+        AccessSettings own = AccessSettings.of(section).publicByDefault();
+        boolean isPrivate = section.containsKey(ClusterConfig.PRIVATE_PROPERTY);
+        // A gateway that its operator has closed makes no exception.
+        opensPublished = isPrivate
+                && own.authentication() == AccessSettings.Authentication.NONE
+                && settings.credentials().isEmpty();
+        access = isPrivate
+                ? new AccessSettings(AccessSettings.Authentication.REQUIRED, own.trustedProxies(), own.allowedHosts())
+                : own;
     }
 
     /** Stops the running requests. */
@@ -152,10 +166,12 @@ public final class GatewayApi implements HttpApi {
                 .findFirst();
     }
 
-    /** Content is public by its CID, so every user may read it. */
+    /** Every user may read all content by its CID. */
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
-        return Requirement.scoped(Permission.READ);
+        return opensPublished && handler.isPublished(request, serving)
+                ? Requirement.NONE
+                : Requirement.scoped(Permission.READ);
     }
 
     @Override

@@ -22,6 +22,7 @@ import org.pinion.api.gateway.GatewaySettings.Scope;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
@@ -29,6 +30,7 @@ import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.names.ClusterNames;
 
 /** Takes a request from its host to its content: redirects, names, the denylist and the scope. Thread-safe; blocks. */
 final class GatewayHandler {
@@ -58,6 +60,25 @@ final class GatewayHandler {
     /** Clients recognize a gateway by 200 or 412 for such a request. It gets no page, so it needs no origin and no trailing slash. */
     static boolean isCacheProbe(Exchange.Request request) {
         return request.method().equals("HEAD") && isOnlyIfCached(request);
+    }
+
+    /** Whether a request stays within a listed site or a name of the cluster, given that no unlisted host is looked up. Never blocks. */
+    boolean isPublished(Exchange.Request request, GatewaySettings settings) {
+        IpfsPath path;
+        try {
+            Mount mount = HostRouter.listedMount(RequestHost.of(request, false), request.path(), settings);
+            path = GatewayPath.of(mount == null ? Mount.PATH_GATEWAY : mount, request.path())
+                    .parsed();
+        } catch (HttpStatusException malformed) {
+            return false;
+        }
+        ClusterNames names = services.clusterNames().now();
+        return path.namespace() == IpfsPath.Namespace.IPNS
+                && (settings.sites().containsKey(path.rootText())
+                        || (names != null
+                                && IpnsNames.parse(path.rootText())
+                                        .flatMap(key -> names.siteOptions(key))
+                                        .isPresent()));
     }
 
     void answer(Exchange exchange, RequestHost host, GatewaySettings settings, RequestDeadline deadline)

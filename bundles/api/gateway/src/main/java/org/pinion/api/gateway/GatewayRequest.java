@@ -208,7 +208,10 @@ final class GatewayRequest {
     }
 
     private ContentResponse response(String etag, String cacheControl, @Nullable Instant modified) {
-        return new ContentResponse(exchange, etag, cacheControl, modified)
+        // With "public", a shared cache would give the response to clients without the token.
+        String caching =
+                request.header("authorization").isPresent() ? cacheControl.replace("public", "private") : cacheControl;
+        return new ContentResponse(exchange, etag, caching, modified)
                 .header("X-Ipfs-Path", path.text().replace('\r', ' ').replace('\n', ' '))
                 .header(
                         "X-Ipfs-Roots",

@@ -29,6 +29,7 @@ import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ByteSize;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.SectionValues;
 
 /**
@@ -83,7 +84,10 @@ record GatewaySettings(
                 values.texts("subdomain_hosts").stream()
                         .map(host -> host.toLowerCase(Locale.ROOT))
                         .collect(Collectors.toSet()),
-                DnsLinkHosts.valueOf(values.text("dnslink_hosts").toUpperCase(Locale.ROOT)),
+                // Anybody can point a DNSLink at private content.
+                section.containsKey(ClusterConfig.PRIVATE_PROPERTY)
+                        ? DnsLinkHosts.NONE
+                        : DnsLinkHosts.valueOf(values.text("dnslink_hosts").toUpperCase(Locale.ROOT)),
                 values.count("max_concurrent_requests"),
                 cache.isEmpty()
                         ? -1

@@ -60,23 +60,26 @@ final class HostRouter {
         this.executors = executors;
     }
 
-    Mount mount(RequestHost host, String path, GatewaySettings settings, RequestDeadline deadline) {
-        boolean isGatewayPath = GATEWAY_PATH.matcher(path).lookingAt();
-        if (isGatewayPath && settings.subdomainHosts().contains(host.name())) {
+    /** What the settings alone say about a host; null if it may have a DNSLink. Never blocks. */
+    static @Nullable Mount listedMount(RequestHost host, String path, GatewaySettings settings) {
+        if (settings.subdomainHosts().contains(host.name())
+                && GATEWAY_PATH.matcher(path).lookingAt()) {
             return Mount.PATH_GATEWAY;
         }
-        if (settings.sites().containsKey(host.name())) {
-            return Mount.site(host);
+        return settings.sites().containsKey(host.name()) ? Mount.site(host) : subdomain(host, settings);
+    }
+
+    Mount mount(RequestHost host, String path, GatewaySettings settings, RequestDeadline deadline) {
+        Mount listed = listedMount(host, path, settings);
+        if (listed != null) {
+            return listed;
         }
-        Mount subdomain = subdomain(host, settings);
-        if (subdomain != null) {
-            return subdomain;
-        }
+
         DnsLinkHosts lookups = settings.scope() == Scope.CLUSTER ? DnsLinkHosts.NONE : settings.dnsLinkHosts();
         if (lookups == DnsLinkHosts.NONE || !host.isDomain()) {
             return Mount.PATH_GATEWAY;
         }
-        boolean isSite = isGatewayPath
+        boolean isSite = GATEWAY_PATH.matcher(path).lookingAt()
                 ? lookups == DnsLinkHosts.ALL_PATHS && isKnownSite(host.name())
                 : hasDnsLink(host.name(), deadline);
         return isSite ? Mount.site(host) : Mount.PATH_GATEWAY;

@@ -38,12 +38,15 @@ record RequestHost(String name, String port, boolean isHttps) {
      * @throws HttpStatusException 400 for anything but a host name or an address with an optional port
      */
     static RequestHost of(Exchange exchange, boolean hasTls) {
-        Exchange.Request request = exchange.request();
-        String forwarded = nearestToClient(request, "x-forwarded-host");
-        if (!forwarded.isEmpty()) {
+        if (!nearestToClient(exchange.request(), "x-forwarded-host").isEmpty()) {
             // A client can send the header too, and a shared cache must not give that response to others.
             exchange.header("Vary", "X-Forwarded-Host");
         }
+        return of(exchange.request(), hasTls);
+    }
+
+    static RequestHost of(Exchange.Request request, boolean hasTls) {
+        String forwarded = nearestToClient(request, "x-forwarded-host");
         String text = forwarded.isEmpty() ? request.header("host").orElse("") : forwarded;
         Matcher parts = AUTHORITY.matcher(text.toLowerCase(Locale.ROOT));
         if (text.length() > MAX_CHARS || !parts.matches()) {

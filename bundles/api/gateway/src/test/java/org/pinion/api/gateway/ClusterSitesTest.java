@@ -50,6 +50,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.RawResponse;
 import org.pinion.itests.testkit.RunningNode;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.names.ClusterNames;
@@ -334,6 +335,50 @@ class ClusterSitesTest {
 
     private static RawResponse get(String path, String... headers) throws IOException {
         return RawResponse.get(port, HOST, path, headers);
+    }
+
+    @Test
+    void theGatewayOfAPrivateClusterServesOnlyPublishedNamesWithoutAToken() throws Exception {
+        publish("index.html", "");
+        point(FOREIGN_KEY, "/ipfs/" + live);
+        int closed =
+                NODE.openGateway(Map.of(ClusterConfig.PRIVATE_PROPERTY, true, "sites", "{\"site.example\": \"site\"}"));
+
+        assertThat(RawResponse.get(closed, HOST, "/").body()).isEqualTo("index.html");
+        assertThat(RawResponse.get(closed, NAME + ".ipns.localhost", "/").body())
+                .isEqualTo("index.html");
+        assertThat(RawResponse.get(closed, "127.0.0.1", "/ipns/" + NAME + "/").body())
+                .isEqualTo("index.html");
+        assertThat(RawResponse.get(closed, HOST, "/ipfs/" + live + "/").status())
+                .isEqualTo(404);
+        assertThat(RawResponse.get(closed, live.toV1() + ".ipfs.localhost", "/").status())
+                .isEqualTo(401);
+        for (String path : List.of(
+                "/ipfs/" + live + "/",
+                "/ipns/" + IpnsNames.text(PeerId.of(FOREIGN_KEY)) + "/",
+                "/ipns/" + NAME + "/%2e%2e/%2e%2e/ipfs/" + live + "/",
+                "/routing/v1/providers/" + live)) {
+            assertThat(RawResponse.get(closed, "127.0.0.1", path).status())
+                    .as(path)
+                    .isEqualTo(401);
+        }
+    }
+
+    @Test
+    void aGatewayThatRequiresATokenMakesNoExceptionInAPrivateCluster() throws Exception {
+        int closed = NODE.openGateway(Map.of(ClusterConfig.PRIVATE_PROPERTY, true, "authentication", "required"));
+
+        assertThat(RawResponse.get(closed, NAME + ".ipns.localhost", "/").status())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void aResponseToATokenIsNotForSharedCaches() throws Exception {
+        publish("index.html", "");
+
+        assertThat(RawResponse.get(port, "127.0.0.1", "/ipfs/" + live + "/", "Authorization: Bearer token")
+                        .header("Cache-Control"))
+                .startsWith("private,");
     }
 
     private static String visit(String host, String path) throws IOException {

@@ -23,9 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.pinion.client.ApiException;
+import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.catalogue.importing.ImportSource;
@@ -54,7 +57,7 @@ final class ImportCommands {
             Kubo changes nothing and fetches nothing; content that it has only in part is reported and not pinned.
 
             If Kubo has API.Authorizations, put the AuthSecret into $KUBO_API_AUTH or into the file of --token-file.
-            It must allow pin/ls, files/stat, ls, dag/export and block/get.
+            It must allow config/show, pin/ls, files/stat, ls, dag/export and block/get.
 
             """;
     private static final String SERVICE = """
@@ -79,6 +82,9 @@ final class ImportCommands {
         serviceOptions.add(Option.text(
                 String.join(",", PinningServiceSource.STATES), "import only pins with these statuses", "status"));
         serviceOptions.add(Option.text("", "comma-separated addresses of further IPFS nodes to fetch from", "origins"));
+        List<Option> kuboOptions = new ArrayList<>(options());
+        kuboOptions.add(
+                Option.flag("import from a private IPFS network although cluster.private is not set", "from-private"));
         return List.of(
                 new Command<>(
                         "import kubo",
@@ -90,7 +96,7 @@ final class ImportCommands {
                                 Example.of(
                                         "{} --rmin 2 --rmax 2 /ip4/127.0.0.1/tcp/5001",
                                         "copies Kubo's pins and MFS to two peers")),
-                        options(),
+                        kuboOptions,
                         call -> run(call, printer -> new KuboSource(access(call, KUBO_TOKEN), printer))),
                 new Command<>(
                         "import pinning-service",
@@ -127,6 +133,9 @@ final class ImportCommands {
         ImportPrinter printer = new ImportPrinter(run);
         try (ImportSource source = open(call, () -> opener.apply(printer));
                 PinImport pinImport = new PinImport(source, run.client(), settings, printer, printer)) {
+            if (source instanceof KuboSource kubo && !settings.dryRun() && !call.flag("from-private")) {
+                refuseToPublish(run, kubo);
+            }
             pinImport.run();
         } catch (IOException | UncheckedIOException e) {
             throw call.failed("importing", e.getMessage());
@@ -137,6 +146,25 @@ final class ImportCommands {
             printer.clearProgress();
         }
         printer.finish(settings.dryRun());
+    }
+
+    private static void refuseToPublish(ClientRun run, KuboSource kubo) throws IOException {
+        Optional<String> sign = kubo.signOfPrivateNetwork();
+        if (sign.isPresent() && !isPrivate(run.client())) {
+            throw run.failed(
+                    "importing",
+                    "this Kubo may be in a private IPFS network (" + sign.get()
+                            + "), and the cluster may give its content to anybody. Run \"config set cluster.private true\" first, or add --from-private if the content may be public or the cluster's nodes have the same swarm key");
+        }
+    }
+
+    private static boolean isPrivate(ClusterClient cluster) {
+        try {
+            return cluster.policy().list("cluster.private").stream()
+                    .anyMatch(setting -> setting.value().equals("true"));
+        } catch (ApiException unknown) {
+            return false;
+        }
     }
 
     private static ImportSource open(CommandRun call, Supplier<ImportSource> opener) {

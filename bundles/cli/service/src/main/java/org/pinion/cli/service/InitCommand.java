@@ -33,9 +33,11 @@ import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.ConfigFiles.InitResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Makes service.json, identity.json and peerstore. */
 @Command(
@@ -94,14 +96,28 @@ final class InitCommand implements Callable<Integer> {
     @Mixin
     private JoinOption join = new JoinOption();
 
+    @Mixin
+    private NetworkOptions network = new NetworkOptions();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec command;
+
     @Parameters(paramLabel = "[http-source-url]", arity = "0..*")
     private List<String> arguments = List.of();
 
     @Override
     public Integer call() throws IOException {
         Path folder = program.folder();
+        if (network.isGiven() && !command.commandLine().getParseResult().hasMatchedOption("--ipfs")) {
+            ipfs = "embedded";
+        }
         if (join.isGiven(program.surroundings)) {
             return join(folder);
+        }
+        if (network.isGiven() && !arguments.isEmpty()) {
+            throw new CommandFailed(
+                    "making the configuration: --private and --swarm-key cannot be combined with a source URL, which decides all settings");
         }
         List<Multiaddr> addresses = addresses();
         Path service = folder.resolve("service.json");
@@ -124,7 +140,14 @@ final class InitCommand implements Callable<Integer> {
     private int join(Path folder) throws IOException {
         String store = datastore == null ? DefaultDatastore.choose(program.surroundings) : chooseDatastore();
         InitOptions flags = new InitOptions(
-                consensus, store, ipfs, "", randomPorts, List.of(), force, profile.environment(program.surroundings));
+                consensus,
+                store,
+                ipfs,
+                "",
+                randomPorts,
+                List.of(),
+                force,
+                network.addTo(profile.environment(program.surroundings)));
         InitResult result = join.run(program.surroundings, folder, flags, arguments);
         result.lines().forEach(program.surroundings.err()::println);
         program.surroundings.err().print(program.nextStep(false)); // The lines say whether it needs Kubo.
@@ -160,7 +183,7 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private int make(Path folder, List<Multiaddr> addresses, boolean overwrite) throws IOException {
-        Map<String, String> environment = profile.environment(program.surroundings);
+        Map<String, String> environment = network.addTo(profile.environment(program.surroundings));
         String secret = "";
         if (customSecret && arguments.isEmpty()) {
             secret = new Prompt(program.surroundings.in(), program.surroundings.out())

@@ -62,7 +62,7 @@ final class JoinOption {
     InitResult run(Surroundings surroundings, Path folder, InitOptions flags, List<String> arguments)
             throws IOException {
         ParseResult parsed = init.commandLine().getParseResult();
-        for (String option : List.of("--consensus", "--custom-secret", "--peers")) {
+        for (String option : List.of("--consensus", "--custom-secret", "--peers", "--private")) {
             if (parsed.hasMatchedOption(option)) {
                 throw conflict(option);
             }
@@ -74,7 +74,7 @@ final class JoinOption {
         InitOptions options = new InitOptions(
                 flags.consensus(),
                 flags.datastore(),
-                parsed.hasMatchedOption("--ipfs") ? flags.ipfs() : "",
+                parsed.hasMatchedOption("--ipfs") || parsed.hasMatchedOption("--swarm-key") ? flags.ipfs() : "",
                 "",
                 flags.randomPorts(),
                 List.of(),

@@ -13,6 +13,7 @@
  */
 package org.pinion.cli.service;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,19 @@ final class ServiceCommand {
     /** The peer's folder, absolute. */
     Path folder() {
         return surroundings.folder(config, ".ipfs-cluster");
+    }
+
+    /** As {@link #folder}, but a user who has named none and has no peer of their own means that of the systemd unit. */
+    Path runningFolder() {
+        Path packaged = Path.of("/var/lib/ipfs-cluster/peer");
+        boolean named = config != null
+                || !surroundings
+                        .environment()
+                        .getOrDefault("IPFS_CLUSTER_PATH", "")
+                        .isEmpty();
+        return !named && Files.notExists(folder().resolve("service.json")) && Files.isDirectory(packaged)
+                ? packaged
+                : folder();
     }
 
     /** The lines with which {@code init} ends. */

@@ -70,7 +70,7 @@ final class ShellCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintStream out = program.surroundings.out();
-        try (ShellClient shell = ShellClient.connect(program.folder())) {
+        try (ShellClient shell = ShellClient.connect(program.runningFolder())) {
             if (complete != null) {
                 shell.complete(complete).forEach(out::println);
                 return 0;

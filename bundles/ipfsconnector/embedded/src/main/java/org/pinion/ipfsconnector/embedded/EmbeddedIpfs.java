@@ -58,6 +58,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchanges;
+import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.Routings;
 import org.pinion.libp2p.api.Traffic;
@@ -91,6 +92,7 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
+import org.pinion.spi.ipfsconnector.MemberLinks;
 import org.pinion.spi.ipfsconnector.PinProgress;
 import org.pinion.spi.ipfsconnector.StoredBlock;
 import org.pinion.spi.ipfsconnector.UnavailableCopies;
@@ -144,6 +146,7 @@ public final class EmbeddedIpfs
                 IpfsRepo,
                 IpfsScrub,
                 IpfsSwarm,
+                MemberLinks,
                 IpnsTransport,
                 NodeBandwidth,
                 NodeBlocks,
@@ -213,7 +216,7 @@ public final class EmbeddedIpfs
         BrowserAccess.Settings forBrowsers = BrowserAccess.Settings.of(SectionValues.of(properties), folder.root());
         try {
             network = IpfsNetwork.open(
-                    settings.network(forBrowsers.listen()),
+                    settings.network(forBrowsers.listen(), parts),
                     folder.own().resolve("ipfs").resolve("key"),
                     new IpfsNetwork.Parts(
                             hosts,
@@ -255,6 +258,7 @@ public final class EmbeddedIpfs
         localPins = parts.provide(LocalPins.class, local);
         retrieval = parts.provide(
                 NodeRetrieval.class, new RetrievalService(network, repos, settings.pinTimeout(), executors));
+        network.tunnels().serve(parts.of(Host.class, "(pinion.host=cluster)"));
         network.connect(settings.neighbours());
         peering = new PeeringJob(network, settings.peers(), parts, executors);
     }
@@ -460,8 +464,10 @@ public final class EmbeddedIpfs
 
     @Override
     public List<Problem> problems() {
-        List<Problem> all = new ArrayList<>(
-                unreachable.look(reach().advice("the IPFS node", "ipfs_connector.embedded.announce_multiaddresses")));
+        List<Problem> all = new ArrayList<>(unreachable.look(
+                settings.isPrivate()
+                        ? null
+                        : reach().advice("the IPFS node", "ipfs_connector.embedded.announce_multiaddresses")));
         all.addAll(routes.problems());
         all.addAll(browsers == null ? List.of() : browsers.problems());
         NodeRepo storage = repoOrNull();
@@ -498,6 +504,11 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<Void> connect(List<Multiaddr> addresses) {
         return network.connect(addresses);
+    }
+
+    @Override
+    public void setMembers(List<Member> members) {
+        network.setMembers(members);
     }
 
     @Override

@@ -22,8 +22,12 @@ import org.pinion.ipfsconnector.embedded.providing.ProvideJobs;
 import org.pinion.ipfsconnector.embedded.providing.ProvideRows;
 import org.pinion.ipfsconnector.embedded.routing.RoutingChoice;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.spi.config.ByteSize;
+import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.SectionValues;
+import org.pinion.spi.part.Parts;
 
 /**
  * The section {@code ipfs_connector.embedded}.
@@ -41,6 +45,8 @@ import org.pinion.spi.config.SectionValues;
  * @param routing how the node finds content and peers
  * @param announcements what the node provides, and how often
  * @param portMapping whether the NAT router is asked for a port mapping; ignored without routing
+ * @param isPrivate {@code cluster.private}
+ * @param hasSwarmKey whether the secret {@code swarm_key} is set
  */
 record EmbeddedSettings(
         List<Multiaddr> listen,
@@ -55,7 +61,9 @@ record EmbeddedSettings(
         boolean unpinDisable,
         RoutingChoice routing,
         ProvideJobs.Plan announcements,
-        boolean portMapping) {
+        boolean portMapping,
+        boolean isPrivate,
+        boolean hasSwarmKey) {
     EmbeddedSettings {
         listen = List.copyOf(listen);
         announce = List.copyOf(announce);
@@ -64,15 +72,36 @@ record EmbeddedSettings(
     }
 
     /** The options of the host, without the listen addresses that need a certificate. */
-    IpfsNetwork.Options network(List<Multiaddr> withTls) {
+    IpfsNetwork.Options network(List<Multiaddr> withTls, Parts parts) {
         List<Multiaddr> plain =
                 listen.stream().filter(address -> !withTls.contains(address)).toList();
-        return new IpfsNetwork.Options(plain, announce, routing, portMapping);
+        return new IpfsNetwork.Options(
+                plain, announce, routing, portMapping, isPrivate, hasSwarmKey ? swarmKey(parts) : null);
+    }
+
+    /** Throws if the key is unavailable, because the node must not start in the public network instead. */
+    private static NetworkSecret swarmKey(Parts parts) {
+        return NetworkSecret.ofHex(parts.of(Secrets.class)
+                .get()
+                .value("org.pinion.ipfsconnector.embedded", "swarm_key")
+                .orElse(""));
+    }
+
+    /** HTTP routers and gateways are outside a private IPFS network, unless its operator has chosen routers alone. */
+    private static RoutingChoice routing(SectionValues section, boolean hasSwarmKey) {
+        String type = section.text("routing");
+        return RoutingChoice.of(
+                type,
+                section.addresses("routing_bootstrap"),
+                hasSwarmKey && !type.equals("delegated") ? List.of() : section.texts("routing_endpoints"),
+                !hasSwarmKey && section.flag("http_retrieval"));
     }
 
     /** Reads the component's properties. */
     static EmbeddedSettings of(Map<String, Object> properties) {
         SectionValues section = SectionValues.of(properties);
+        boolean isPrivate = properties.containsKey(ClusterConfig.PRIVATE_PROPERTY);
+        boolean hasSwarmKey = properties.containsKey(ClusterConfig.SWARM_KEY_PROPERTY);
         String storageMax = section.text("storage_max");
         return new EmbeddedSettings(
                 section.addresses("listen_multiaddresses"),
@@ -88,14 +117,12 @@ record EmbeddedSettings(
                         section.duration("pin_timeout")),
                 section.number("informer_trigger_interval"),
                 section.flag("unpin_disable"),
-                RoutingChoice.of(
-                        section.text("routing"),
-                        section.addresses("routing_bootstrap"),
-                        section.texts("routing_endpoints"),
-                        section.flag("http_retrieval")),
+                isPrivate ? RoutingChoice.NONE : routing(section, hasSwarmKey),
                 new ProvideJobs.Plan(
                         ProvideRows.Strategy.of(section.text("provide_strategy")),
                         section.duration("provide_interval")),
-                section.flag("port_mapping"));
+                section.flag("port_mapping"),
+                isPrivate,
+                hasSwarmKey);
     }
 }

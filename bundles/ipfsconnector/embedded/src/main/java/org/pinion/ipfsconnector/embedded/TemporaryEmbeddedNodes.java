@@ -53,7 +53,7 @@ public final class TemporaryEmbeddedNodes implements TemporaryNodes {
         RoutingChoice withoutGateways =
                 new RoutingChoice(routing.type(), routing.bootstrap(), routing.endpoints(), false);
         IpfsNetwork network = IpfsNetwork.open(
-                new IpfsNetwork.Options(List.of(), List.of(), withoutGateways, false),
+                new IpfsNetwork.Options(List.of(), List.of(), withoutGateways, false, false, null),
                 folder.resolve("key"),
                 new IpfsNetwork.Parts(
                         load(HostFactory.class),

@@ -69,7 +69,9 @@ class EmbeddedSettingsTest {
                                 List.of(URI.create("https://example.com")),
                                 true),
                         new ProvideJobs.Plan(ProvideRows.Strategy.ROOTS, Duration.ofHours(11)),
-                        true));
+                        true,
+                        false,
+                        false));
     }
 
     @Test

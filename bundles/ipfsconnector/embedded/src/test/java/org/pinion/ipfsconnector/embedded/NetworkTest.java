@@ -111,7 +111,7 @@ class NetworkTest {
         };
         IpfsNetwork network = IpfsNetwork.open(
                 EmbeddedSettings.of(TestSection.of("ipfs_connector.embedded", section))
-                        .network(List.of()),
+                        .network(List.of(), null),
                 folder.resolve("key"),
                 new IpfsNetwork.Parts(
                         hosts, load(BlockExchanges.class), load(Routings.class), executors, () -> Denylist.NONE),

@@ -54,10 +54,13 @@ final class RealNodes implements AutoCloseable {
 
     /** A node with other settings than the usual ones. */
     Node node(String name, Map<String, Object> settings) {
+        return node(name, settings, new TestServices());
+    }
+
+    Node node(String name, Map<String, Object> settings, TestServices services) {
         OpenDatastore store =
                 load(DatastoreFactory.class).open(folder.resolve(name).resolve("data"), Map.of());
         try {
-            TestServices services = new TestServices();
             services.put(Datastore.class, store);
             Map<String, Object> section = new HashMap<>(
                     Map.of("listen.multiaddresses", new String[] {"/ip4/127.0.0.1/tcp/0"}, "pin.timeout", "20s"));
@@ -79,7 +82,7 @@ final class RealNodes implements AutoCloseable {
         }
     }
 
-    private static <T> T load(Class<T> type) {
+    static <T> T load(Class<T> type) {
         return ServiceLoader.load(type).findFirst().orElseThrow();
     }
 

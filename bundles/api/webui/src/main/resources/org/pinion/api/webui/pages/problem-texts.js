@@ -125,6 +125,8 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'clocks-apart': {title: 'The clock is wrong on PEER'},
   'metrics-missing': {title: 'Metrics are missing from PEER'},
   'unreachable': {title: 'Other networks cannot reach PEER'},
+  'ipfs-apart': {title: 'The IPFS node of PEER cannot reach that of another peer'},
+  'disk-unlisted': {title: 'A disk is missing from the settings of PEER'},
   'ipfs-unreachable': {title: 'Other networks cannot reach the IPFS node of PEER'},
   'api-not-listening': {title: 'An API cannot open its port on PEER', link: SETTINGS},
   'denylist-invalid': {title: 'A denylist of PEER has a mistake'},

@@ -20,9 +20,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.client.ApiException;
@@ -81,6 +86,54 @@ public final class KuboSource extends ImportSource {
         // Before the direct pins, so that a direct pin of the same CID does not stand in for the whole tree.
         listMfsRoot(listing);
         listPins("direct", SourcePin.Kind.DIRECT, listing);
+    }
+
+    /**
+     * Why the node may be in a private IPFS network; empty if it is not. Kubo's API does not tell, so this looks for the key if the
+     * repository is on this machine, and otherwise for the public bootstrap peers, which such a node cannot use.
+     */
+    public Optional<String> signOfPrivateNetwork() throws IOException {
+        Object config;
+        try {
+            config = document("config/show");
+        } catch (SourceRefusal refusal) {
+            boolean isNotKubo = refusal.status() == 404 || refusal.status() == 501;
+            return isNotKubo ? Optional.empty() : Optional.of("config/show failed: " + refusal.getMessage());
+        }
+
+        Optional<Path> repository = localRepository(JsonRows.text(JsonRows.field(config, "Identity"), "PeerID"));
+        if (repository.isPresent()) {
+            return repository
+                    .map(folder -> folder.resolve("swarm.key"))
+                    .filter(Files::exists)
+                    .map(key -> "it has " + key);
+        }
+        boolean isPublic =
+                !JsonRows.text(JsonRows.field(config, "AutoConf"), "Enabled").equals("false")
+                        && JsonRows.items(config, "Bootstrap").stream()
+                                .map(String::valueOf)
+                                .anyMatch(peer -> peer.equals("auto") || peer.contains("bootstrap.libp2p.io"));
+        return isPublic ? Optional.empty() : Optional.of("it does not use the public bootstrap peers");
+    }
+
+    private Optional<Path> localRepository(String peerId) {
+        try {
+            String named = JsonRows.text(JsonRows.field(document("diag/sys"), "environment"), "IPFS_PATH");
+            Path folder = named.isEmpty() ? Path.of(System.getProperty("user.home"), ".ipfs") : Path.of(named);
+            try (InputStream config = Files.newInputStream(folder.resolve("config"))) {
+                boolean isSame = new String(config.readNBytes(MAX_JSON_BYTES), StandardCharsets.UTF_8)
+                        .contains("\"PeerID\": \"" + peerId + "\"");
+                return isSame ? Optional.of(folder) : Optional.empty();
+            }
+        } catch (IOException | InvalidPathException elsewhere) {
+            return Optional.empty();
+        }
+    }
+
+    private Object document(String command) throws IOException {
+        List<Object> rows = new ArrayList<>(List.of(Map.of()));
+        readRows(command + "?encoding=json", row -> rows.set(0, row));
+        return rows.get(0);
     }
 
     private void listPins(String type, SourcePin.Kind kind, Listing listing) throws IOException {

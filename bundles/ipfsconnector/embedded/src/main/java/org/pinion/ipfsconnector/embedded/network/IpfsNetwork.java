@@ -19,13 +19,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipfsconnector.embedded.peers.MemberTunnels;
 import org.pinion.ipfsconnector.embedded.peers.PeerLocator;
 import org.pinion.ipfsconnector.embedded.peers.PreferredPeers;
 import org.pinion.ipfsconnector.embedded.peers.PrivateAddressGate;
@@ -47,6 +50,7 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.HostSettings;
+import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.PublicNetwork;
 import org.pinion.libp2p.api.Registration;
@@ -62,6 +66,7 @@ import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.Reach;
+import org.pinion.spi.ipfsconnector.MemberLinks;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeNetwork.Link;
 import org.pinion.spi.ipfsnode.NodeNetwork.Traffic;
@@ -74,6 +79,8 @@ public final class IpfsNetwork implements AutoCloseable {
     public static final String BUSY = "the embedded IPFS node is busy or stopping";
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
+    private static final String PRIVATE =
+            "cluster.private is set, so this node connects only to the nodes of trusted peers";
     private static final String PROTOCOL_VERSION = "ipfs/0.1.0";
     /** The connection watermarks of a node with routing; the values are Kubo's. */
     private static final int LOW_WATER = 32;
@@ -94,29 +101,39 @@ public final class IpfsNetwork implements AutoCloseable {
     private final Lane lane;
     private final PeerLocator locator;
     private final PreferredPeers preferred;
+    private final MemberTunnels tunnels;
+    private final boolean isPrivate;
     private final ProviderFinder finder;
     private final Supplier<Denylist> denylist;
     private final @Nullable GatewayFetcher gateways;
+
+    /** In a private cluster, the only nodes that may connect. */
+    private volatile Set<PeerId> admitted = Set.of();
 
     private IpfsNetwork(
             Host host,
             BlockExchange exchange,
             Path peersFile,
-            RoutingChoice choice,
+            Options settings,
             Parts parts,
             Supplier<@Nullable Blockstore> blocks) {
         this.host = host;
         this.exchange = exchange;
+        RoutingChoice choice = settings.routing();
+        isPrivate = settings.isPrivate();
         denylist = parts.denylist();
         dialGate = new PrivateAddressGate(() -> PrivateAddressGate.isPublic(host));
         lane = parts.executors().lane("ipfsconnector.embedded.finder", 4096);
-        if (choice.type() != RoutingChoice.Type.NONE) {
+        if (isPrivate) {
+            host.dialOnly((peer, address, ip) -> admitted.contains(peer));
+        } else if (choice.type() != RoutingChoice.Type.NONE) {
             host.dialOnly(dialGate);
             allow(choice.bootstrap());
         }
         routing = ContentRouting.open(host, choice, peersFile, parts.routings(), parts.executors());
         locator = new PeerLocator(host, routing, lane, parts.executors()::nanoTime);
-        preferred = new PreferredPeers(host, exchange, locator, dialGate);
+        tunnels = new MemberTunnels(host);
+        preferred = new PreferredPeers(host, exchange, locator, dialGate, tunnels);
         gateways = choice.gateways() ? new GatewayFetcher(blocks, parts.executors(), lane) : null;
         finder = new ProviderFinder(
                 routing.providerSources(), new ProviderConnector(host, exchange, locator, gateways, dialGate), lane);
@@ -145,9 +162,16 @@ public final class IpfsNetwork implements AutoCloseable {
      * @param announce the addresses that are advertised instead; empty to advertise the real ones
      * @param routing how the node finds content and peers
      * @param portMapping whether the NAT router is asked for a port mapping; ignored without routing
+     * @param isPrivate whether only the nodes of trusted cluster peers may connect
+     * @param swarmKey the key of a private IPFS network; null for the public one
      */
     public record Options(
-            List<Multiaddr> listen, List<Multiaddr> announce, RoutingChoice routing, boolean portMapping) {}
+            List<Multiaddr> listen,
+            List<Multiaddr> announce,
+            RoutingChoice routing,
+            boolean portMapping,
+            boolean isPrivate,
+            @Nullable NetworkSecret swarmKey) {}
 
     /**
      * Begins to serve browsers. The caller closes the result before the network.
@@ -191,6 +215,7 @@ public final class IpfsNetwork implements AutoCloseable {
         HostSettings wanted = HostSettings.of(NodeKey.at(keyFile))
                 // TLS first, as in Kubo; it is several times faster than Noise on Java 17
                 .withSecureChannels(List.of(SecureChannel.TLS, SecureChannel.NOISE))
+                .withSecret(settings.swarmKey())
                 .withListen(settings.listen())
                 .withAnnounce(settings.announce(), List.of())
                 .withVersions(Versions.AGENT, PROTOCOL_VERSION);
@@ -215,11 +240,14 @@ public final class IpfsNetwork implements AutoCloseable {
             throw cannotListen(settings.listen(), e);
         }
         try {
+            if (settings.isPrivate()) {
+                host.admitOnly(Set.of());
+            }
             BlockExchange exchange = parts.exchanges()
                     .open(host, new BitswapBlockstore(blocks, parts.denylist()), ExchangeSettings.DEFAULT);
             LOG.info("IPFS node {} listens on {}", host.id(), host.listenAddresses());
             host.mapPorts(settings.portMapping() && settings.routing().type() != RoutingChoice.Type.NONE);
-            return new IpfsNetwork(host, exchange, keyFile.resolveSibling("peers"), settings.routing(), parts, blocks);
+            return new IpfsNetwork(host, exchange, keyFile.resolveSibling("peers"), settings, parts, blocks);
         } catch (RuntimeException e) {
             host.close();
             throw e;
@@ -270,7 +298,7 @@ public final class IpfsNetwork implements AutoCloseable {
 
     /** Describes the result of {@link #findProviders} for an error message; empty if there was no search. */
     public String outcome(Cid block, Cid root) {
-        return finder.outcome(root, block);
+        return isPrivate ? PRIVATE : finder.outcome(root, block);
     }
 
     public void haveNewBlock(Cid cid) {
@@ -301,7 +329,7 @@ public final class IpfsNetwork implements AutoCloseable {
 
     /** Exempts the connections of a peer from trimming until the result is closed. */
     public Registration retain(PeerId peer) {
-        return host.retain(peer);
+        return tunnels.retain(peer);
     }
 
     public List<PeerId> peers() {
@@ -388,6 +416,10 @@ public final class IpfsNetwork implements AutoCloseable {
             return CompletableFuture.failedFuture(
                     new ClusterException(ErrorCode.BAD_REQUEST, "dial to self attempted: " + peer));
         }
+        if (!admits(peer)) {
+            return CompletableFuture.failedFuture(
+                    new ClusterException(ErrorCode.FORBIDDEN, peer + " is not dialled: " + PRIVATE));
+        }
         dialGate.allow(peer, addresses);
         return locator.connect(peer, addresses);
     }
@@ -400,16 +432,46 @@ public final class IpfsNetwork implements AutoCloseable {
 
     /** Dials the nodes of members and keeps their connections; see {@link org.pinion.ipfsconnector.embedded.peers.PreferredPeers#addMembers}. */
     public CompletableFuture<Void> connect(List<Multiaddr> addresses) {
-        return preferred.addMembers(addresses);
+        return preferred.addMembers(admittedOf(addresses));
     }
 
     /** Dials the origins of a pin and keeps their connections until the result is closed. */
     public Registration connectOrigins(List<Multiaddr> addresses) {
-        return preferred.addOrigins(addresses);
+        return preferred.addOrigins(admittedOf(addresses));
+    }
+
+    /** Not even the host names of the others are resolved. */
+    private List<Multiaddr> admittedOf(List<Multiaddr> addresses) {
+        return isPrivate
+                ? addresses.stream()
+                        .filter(address -> address.peerId().filter(this::admits).isPresent())
+                        .toList()
+                : addresses;
+    }
+
+    private boolean admits(PeerId node) {
+        return !isPrivate || admitted.contains(node);
+    }
+
+    public MemberTunnels tunnels() {
+        return tunnels;
+    }
+
+    /** See {@link MemberLinks#setMembers}. */
+    public void setMembers(List<MemberLinks.Member> members) {
+        if (isPrivate) {
+            admitted = members.stream()
+                    .filter(MemberLinks.Member::confidential)
+                    .map(MemberLinks.Member::node)
+                    .collect(Collectors.toSet());
+            host.admitOnly(admitted);
+        }
+        tunnels.setMembers(members);
     }
 
     @Override
     public void close() {
+        tunnels.close();
         lane.close();
         if (gateways != null) {
             gateways.close();

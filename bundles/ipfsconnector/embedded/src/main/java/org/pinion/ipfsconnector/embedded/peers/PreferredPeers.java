@@ -51,12 +51,19 @@ public final class PreferredPeers {
     private final BlockExchange exchange;
     private final PeerLocator locator;
     private final PrivateAddressGate dialGate;
+    private final MemberTunnels tunnels;
     /** Ordered by the time of registration, with the most recent last. */
     private final Map<PeerId, Preferred> members = new LinkedHashMap<>();
     /** Bounded by the number of running pins. */
     private final List<Preferred> origins = new ArrayList<>();
 
-    public PreferredPeers(Host host, BlockExchange exchange, PeerLocator locator, PrivateAddressGate dialGate) {
+    public PreferredPeers(
+            Host host,
+            BlockExchange exchange,
+            PeerLocator locator,
+            PrivateAddressGate dialGate,
+            MemberTunnels tunnels) {
+        this.tunnels = tunnels;
         this.host = host;
         this.exchange = exchange;
         this.locator = locator;
@@ -165,12 +172,20 @@ public final class PreferredPeers {
     /** Never fails. It waits for a lookup only if there is no address, because a lookup can take a minute. */
     private CompletableFuture<?> dial(Preferred peer) {
         dialGate.allow(peer.id(), peer.addresses());
-        return locator.dial(peer.id(), peer.addresses()).exceptionallyCompose(failure -> {
-            LOG.debug("IPFS node {} not reached: {}", peer.id(), failure.getMessage());
-            CompletableFuture<Boolean> lookup = locator.relocate(peer.id(), true, () -> true);
-            return peer.addresses().isEmpty()
-                    ? lookup.thenAccept(connected -> {})
-                    : CompletableFuture.completedFuture(null);
-        });
+        return locator.dial(peer.id(), peer.addresses())
+                .handle((none, failure) -> {
+                    if (failure == null) {
+                        // The connection may be that of a relay, which carries no blocks.
+                        return tunnels.connect(peer.id());
+                    }
+                    LOG.debug("IPFS node {} not reached: {}", peer.id(), failure.getMessage());
+                    CompletableFuture<Boolean> lookup = locator.relocate(peer.id(), true, () -> true);
+                    return tunnels.connect(peer.id())
+                            .thenCompose(
+                                    connected -> connected || !peer.addresses().isEmpty()
+                                            ? CompletableFuture.completedFuture(connected)
+                                            : lookup);
+                })
+                .thenCompose(attempt -> attempt);
     }
 }
