@@ -12,11 +12,10 @@
 
 # Kubo nodes for the peers of compose.yaml, in place of those inside:
 #   docker compose -f etc/deploy/docker/compose.yaml -f etc/deploy/docker/kubo.yaml up -d
+# They do without Kubo's profile "server", which blocks the private addresses at which they reach each other.
 x-kubo: &kubo
-  image: ipfs/kubo:v0.39.0
+  image: ipfs/kubo:v0.40.1
   restart: unless-stopped
-  environment:
-    IPFS_PROFILE: server
 
 services:
   cluster0:

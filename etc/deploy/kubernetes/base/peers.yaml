@@ -28,6 +28,8 @@ spec:
         runAsUser: 1000
         runAsGroup: 100
         fsGroup: 100
+        # Otherwise every mount walks the volume, and opens the keys to the group.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       affinity:

@@ -11,6 +11,7 @@
 # limitations under the License.
 
 # Kubo beside each peer, in place of the IPFS node inside: add this folder to the components of your kustomization.
+# The nodes do without Kubo's profile "server", which blocks the addresses of pods.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
@@ -28,10 +29,7 @@ patches:
                   - name: IPFS_CLUSTER_IPFS
                     value: kubo
               - name: kubo
-                image: ipfs/kubo:v0.39.0
-                env:
-                  - name: IPFS_PROFILE
-                    value: server
+                image: ipfs/kubo:v0.40.1
                 ports:
                   - name: ipfs
                     containerPort: 4001

@@ -20,6 +20,8 @@ ipfs_cluster_arch: amd64
 # Home of the user ipfs; the peer's folder is .ipfs-cluster in it.
 ipfs_home: /home/ipfs # noqa: var-naming[no-role-prefix]
 ipfs_cluster_fd_max: 65536
+# Folders that the peer may write to besides its home and its configured disks: those for backups, and for a later "disks add".
+ipfs_cluster_writable_paths: []
 
 # The same on all hosts: 64 hexadecimal digits, from openssl rand -hex 32.
 ipfs_cluster_secret: ""

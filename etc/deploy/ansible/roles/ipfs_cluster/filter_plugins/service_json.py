@@ -12,6 +12,7 @@
 
 """Puts variables of an inventory into service.json."""
 
+import copy
 import json
 
 # Variables that begin so, and the section for what follows. Those of the role for IPFS Cluster are among them.
@@ -41,6 +42,10 @@ RENAMED = {
 }
 # These decide who can reach and join a peer or its cluster, so an existing peer keeps its values whatever a new one gets.
 KEPT = (
+    ("cluster", "listen_multiaddress"),
+    ("ipfs_connector", "embedded", "listen_multiaddresses"),
+    ("cluster", "private"),
+    ("ipfs_connector", "embedded", "swarm_key"),
     ("cluster", "peer_addresses"),
     ("cluster", "closed_until_joined"),
     ("consensus", "crdt", "trusted_peers"),
@@ -51,6 +56,65 @@ KEPT = (
     ("api", "pinsvcapi", "allowed_hosts"),
     ("api", "ipfsproxy", "allowed_hosts"),
 )
+# The lists to which commands add items, and how to get the name of an item.
+LISTS = {"disks": lambda item: item.split("=")[0].rstrip("/"), "features": lambda item: item.lstrip("+-")}
+# What a peer has certainly recorded itself, for a first run that has no earlier declaration to compare with.
+RECORDED = ("disks", "features", "next_secret", "previous_secret")
+
+
+def files(defaults, variables, addresses, existing, last_declared, peerstore):
+    """The new declaration, the new service.json and the folders of its disks.
+
+    Whatever service.json has beyond the last declaration was recorded by the peer. It stays unless the inventory sets the same key.
+    """
+    declared = service_json(copy.deepcopy(defaults), copy.deepcopy(variables), addresses, existing, peerstore)
+    current, last = json.loads(existing or "{}"), json.loads(last_declared or "{}")
+    changes = [
+        (path, value)
+        for path, value in differences(last, current)
+        # A component that the inventory has dropped takes its keys with it.
+        if (last or path[-1] in RECORDED) and (find(declared, path[:-1]) or not find(last, path[:-1]) or path[-1] == "disks")
+    ]
+    service = copy.deepcopy(defaults)
+    for path, value in changes:
+        put(service, path, value)
+    service = service_json(service, copy.deepcopy(variables), addresses, existing, peerstore)
+
+    for path, value in changes:
+        before, wanted = find(last, path), find(declared, path)
+        if path[-1] in LISTS:
+            put(service, path, merge_items(LISTS[path[-1]], before or [], value or [], wanted or []))
+        elif path == ("cluster", "secret") and wanted == before:
+            # The inventory has not heard of the rotation.
+            put(service, path, value)
+    disks = [LISTS["disks"](item) for store in service.get("datastore", {}).values() for item in store.get("disks") or []]
+    return {"declared": declared, "service": service, "disks": disks}
+
+
+def differences(before, after, path=()):
+    """The paths and values of the keys that `after` has added or changed."""
+    for key, value in after.items():
+        old = before.get(key)
+        if isinstance(value, dict) and value:
+            yield from differences(old if isinstance(old, dict) else {}, value, (*path, key))
+        elif value != old:
+            yield (*path, key), value
+
+
+def put(document, path, value):
+    """Sets a key, and adds the sections above it."""
+    for part in path[:-1]:
+        if not isinstance(document.get(part), dict):
+            document[part] = {}
+        document = document[part]
+    document[path[-1]] = copy.deepcopy(value)
+
+
+def merge_items(name, before, recorded, wanted):
+    """Applies to the peer's list what the inventory has added, changed or removed since the last run."""
+    items = {name(item): item for item in recorded if item in wanted or item not in before}
+    items.update((name(item), item) for item in wanted if item not in before)
+    return list(items.values())
 
 
 def service_json(defaults, variables, addresses, existing, peerstore):
@@ -87,7 +151,7 @@ def service_json(defaults, variables, addresses, existing, peerstore):
 def find(document, path):
     """A section; an empty one, apart from the document, for a component that the peer does not have."""
     for part in path:
-        document = document.get(part, {})
+        document = document.get(part, {}) if isinstance(document, dict) else {}
     return document
 
 
@@ -115,4 +179,4 @@ class FilterModule:
 
     def filters(self):
         """The names of the filters."""
-        return {"ipfs_cluster_service_json": service_json}
+        return {"ipfs_cluster_files": files}

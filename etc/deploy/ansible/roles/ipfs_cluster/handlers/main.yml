@@ -10,12 +10,10 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# The next peer waits until this one is ready again: systemd says so.
+# The file outlasts a rollout that stops halfway, so that the next run finishes it.
 - name: Restart the peer
-  ansible.builtin.systemd:
-    name: ipfs-cluster
-    state: restarted
-    daemon_reload: true
-  throttle: 1
-  timeout: 600
+  ansible.builtin.file:
+    path: /run/ipfs-cluster.restart
+    state: touch
+    mode: "0600"
   when: __ipfs_cluster_state.status.ActiveState | default("") == "active"

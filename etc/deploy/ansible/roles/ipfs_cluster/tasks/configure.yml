@@ -79,9 +79,24 @@
   when: __ipfs_cluster_file.stat.exists
   no_log: true
 
+- name: Read what the last run declared
+  ansible.builtin.shell: test ! -e /etc/ipfs-cluster/declared.json || cat /etc/ipfs-cluster/declared.json
+  register: __ipfs_cluster_declared
+  changed_when: false
+  no_log: true
+
+- name: Combine the inventory with what the peer has recorded
+  ansible.builtin.set_fact:
+    __ipfs_cluster_files: >-
+      {{ (__ipfs_cluster_defaults.stdout | from_json).service
+      | ipfs_cluster_files(__ipfs_cluster_variables, __ipfs_cluster_addresses, __ipfs_cluster_existing.content | default('') | b64decode,
+      __ipfs_cluster_declared.stdout, lookup('ansible.builtin.template', 'peerstore')) }}
+  when: not ansible_check_mode
+  no_log: true
+
 - name: Write the configuration
   ansible.builtin.copy:
-    content: "{{ __ipfs_cluster_service | to_nice_json(sort_keys=false) }}\n"
+    content: "{{ __ipfs_cluster_files.service | to_nice_json(sort_keys=false) }}\n"
     dest: "{{ ipfs_home }}/.ipfs-cluster/service.json"
     owner: ipfs
     group: ipfs
@@ -93,13 +108,24 @@
       said=$(ipfs-cluster-service --config "$folder" config check) && exit; echo "$said";
       {{ __ipfs_cluster_file.stat.exists | lower }}; errors=$(echo "$said" | grep ^error:);
       ! echo "$errors" | grep -qv "address already in use"' %s
-  vars:
-    __ipfs_cluster_service: >-
-      {{ (__ipfs_cluster_defaults.stdout | from_json).service
-      | ipfs_cluster_service_json(__ipfs_cluster_variables, __ipfs_cluster_addresses,
-      __ipfs_cluster_existing.content | default('') | b64decode, lookup('ansible.builtin.template', 'peerstore')) }}
   when: not ansible_check_mode
   diff: false
+  notify: Restart the peer
+
+- name: Keep what this run declared
+  ansible.builtin.copy:
+    content: "{{ __ipfs_cluster_files.declared | to_nice_json }}\n"
+    dest: /etc/ipfs-cluster/declared.json
+    mode: "0600"
+  when: not ansible_check_mode
+  diff: false
+
+- name: Tell the service where the peer is
+  ansible.builtin.template:
+    src: service.conf
+    dest: /etc/systemd/system/ipfs-cluster.service.d/role.conf
+    mode: "0644"
+  when: not ansible_check_mode
   notify: Restart the peer
 
 - name: Write the identity that the inventory gives

@@ -63,10 +63,3 @@
     path: /etc/systemd/system/ipfs-cluster.service.d
     state: directory
     mode: "0755"
-
-- name: Tell the service where the peer is
-  ansible.builtin.template:
-    src: service.conf
-    dest: /etc/systemd/system/ipfs-cluster.service.d/role.conf
-    mode: "0644"
-  notify: Restart the peer

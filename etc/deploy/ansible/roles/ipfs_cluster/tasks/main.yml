@@ -15,6 +15,8 @@
     name: ipfs-cluster
     daemon_reload: true
   register: __ipfs_cluster_state
+  tags:
+    - config
 
 - name: Install the programs
   ansible.builtin.import_tasks: install.yml
@@ -34,7 +36,23 @@
     no_block: true
 
 - name: Restart peers that ran before, one after the other
-  ansible.builtin.meta: flush_handlers
+  tags:
+    - config
+  block:
+    - name: Record which peers need a restart
+      ansible.builtin.meta: flush_handlers
+
+    - name: Look whether a restart is due
+      ansible.builtin.stat:
+        path: /run/ipfs-cluster.restart
+      register: __ipfs_cluster_restart
+
+    - name: Take turns
+      ansible.builtin.include_tasks: restart.yml
+      loop: "{{ ansible_play_batch }}"
+      loop_control:
+        loop_var: __ipfs_cluster_turn
+      when: hostvars[__ipfs_cluster_turn].__ipfs_cluster_restart.stat.exists
 
 - name: Wait until the peer is ready
   ansible.builtin.systemd:

@@ -54,6 +54,7 @@
     - /usr/local/bin/ipfs-cluster-ctl
     - /usr/local/bin/ipfs-cluster-follow
     - /opt/ipfs-cluster
+    - /run/ipfs-cluster.restart
 
 - name: Forget the service
   ansible.builtin.systemd:
@@ -66,4 +67,5 @@
   loop:
     - "{{ ipfs_home }}/.ipfs-cluster"
     - /etc/ipfs-cluster/admin.env
+    - /etc/ipfs-cluster/declared.json
   when: ipfs_cluster_remove_data | bool
