@@ -93,3 +93,26 @@ ctl() {
 sees() {
     [ "$(ctl "$1" peers ls | grep -c "| Sees")" = "$(($2 + 1))" ]
 }
+
+# holds NAME CID
+holds() {
+    ctl "$1" status --local "$2" | grep -qw PINNED
+}
+
+# can_allocate NAME ID: whether a peer has the metrics without which it passes over a preferred holder
+can_allocate() {
+    ctl "$1" health metrics freespace | grep "$2" && ctl "$1" health metrics tag:group | grep "$2"
+}
+
+# copies_later FROM TO: adds the file "content" with one copy at FROM, has TO copy it, and reads it there. It sets $cid.
+copies_later() {
+    head -c 3000000 /dev/urandom >content
+    cid=$(ctl "$1" add -Q --wait --local --rmin 1 --rmax 1 - <content)
+    holds "$1" "$cid"
+    local id
+    id=$(ctl "$2" id | sed -n '1s/ .*//p')
+    until_true can_allocate "$1" "$id"
+    ctl "$1" pin add --no-status --rmin 2 --rmax 2 --allocations "$id" "$cid" | grep "$id" >&2
+    until_true holds "$2" "$cid"
+    ctl "$2" cat "$cid" | cmp - content
+}

@@ -119,6 +119,21 @@ class AnsibleTest {
                     to $server.example.org 'systemctl show --property ExecMainStartTimestampMonotonic,ActiveEnterTimestampMonotonic --value ipfs-cluster' | paste -sd' '
                 done | sort -n
                 ctl status "$cid"
+                # A peer that does not come back stops the rollout, and the next run finishes it.
+                process() { to two.example.org 'systemctl show --property MainPID ipfs-cluster'; }
+                before=$(process)
+                to one.example.org 'echo CLUSTER_SECRET=wrong >>/etc/ipfs-cluster/admin.env'
+                not play site.yml --extra-vars "ipfs_cluster_version=$new ipfs_cluster_fd_max=50000"
+                test "$before" = "$(process)"
+                to one.example.org 'sed -i /CLUSTER_SECRET/d /etc/ipfs-cluster/admin.env'
+                play site.yml --extra-vars "ipfs_cluster_version=$new ipfs_cluster_fd_max=50000"
+                test "$before" != "$(process)"
+                together
+
+                later=$(echo later | ctl add -Q --wait --local --rmin 1 --rmax 1 -)
+                ctl pin add --wait --wait-timeout 1m --rmin -1 --rmax -1 "$later" >&2
+                test "$(to two.example.org "CLUSTER_TOKEN=$token ipfs-cluster-ctl cat $later")" = later
+
                 play remove.yml --limit three.example.org --extra-vars ipfs_cluster_leave=true
                 ctl peers ls | not grep three
                 """)
@@ -190,6 +205,18 @@ class AnsibleTest {
                 test "$before" != "$(systemctl show --property MainPID ipfs-cluster)"
                 ctl version | grep -F "pinion.$new"
                 ctl status "$cid" | grep PINNED
+
+                # What the peer has recorded outlasts the next run, and its disk stays writable.
+                install -d -o ipfs /srv/disk
+                sed -i "s/v$old/v$new/" more.yml
+                play site.yml --extra-vars '{ipfs_cluster_writable_paths: [/srv/disk]}'
+                ctl disks add /srv/disk
+                env ipfs-cluster-service --config /home/ipfs/.ipfs-cluster shell feature:uninstall pinion-webhooks
+                until grep -e -pinion-webhooks /home/ipfs/.ipfs-cluster/service.json; do sleep 1; done
+                play site.yml --extra-vars ipfs_cluster_peername=renamed
+                ctl id | grep renamed
+                ctl disks ls | grep '/srv/disk.*active'
+                grep -e -pinion-webhooks /home/ipfs/.ipfs-cluster/service.json
 
                 play remove.yml
                 not systemctl is-active ipfs-cluster

@@ -30,7 +30,7 @@ import org.pinion.itests.testkit.Program;
  */
 final class Debian {
     private static final Path BASE = Path.of("target", "debian").toAbsolutePath();
-    private static final Duration LIMIT = Duration.ofMinutes(8);
+    private static final Duration LIMIT = Duration.ofMinutes(15);
     private static final String INSTALL = """
             mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' | grep -m 1 '/debian/')
             rm -rf "$FRESH" # what an earlier try left

@@ -15,12 +15,12 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.pinion.itests.acceptance.Places.DEPLOY;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,8 +44,6 @@ import org.pinion.itests.testkit.Program;
         matches = "true",
         disabledReason = "takes two minutes; ./pinion test --long has it")
 class NamespacesTest {
-    private static final Path DEPLOY =
-            Path.of("..", "..", "etc", "deploy").toAbsolutePath().normalize();
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
@@ -53,30 +51,15 @@ class NamespacesTest {
 
     @BeforeEach
     void namespacesAreAllowed() {
-        Program.Result tried = run("unshare --net --mount ip link add places type bridge");
-        assumeTrue(tried.exitCode() == 0, "network namespaces are not allowed here: " + tried.err());
+        Places.assume(folder, "ip link add places type bridge");
     }
 
     private Program.Result run(String script) {
         return Program.script(Duration.ofMinutes(4), Map.of(), folder, script);
     }
 
-    /** Runs a script with the functions of places.sh. */
     private String places(String script) throws IOException {
-        try (InputStream functions = getClass().getResourceAsStream("/namespaces/places.sh")) {
-            Files.write(folder.resolve("places.sh"), functions.readAllBytes());
-        }
-        Files.writeString(folder.resolve("script.sh"), ". \"$WORK/places.sh\"\n" + script);
-        Map<String, String> environment = Map.of(
-                "WORK", folder.toString(),
-                "FILES", DEPLOY.resolve("docker").toString(),
-                "PROGRAMS", Program.distribution().resolve("bin").toString());
-        return Program.script(
-                        Duration.ofMinutes(4),
-                        environment,
-                        folder,
-                        "exec unshare --net --mount --pid --fork --kill-child --mount-proc bash \"$WORK/script.sh\"")
-                .expectSuccess();
+        return Places.run(folder, script);
     }
 
     private void start(String place, Map<String, String> variables, String command) throws IOException {
@@ -182,17 +165,23 @@ class NamespacesTest {
                 until_true sees ipfs-cluster-2 2
                 cid=$(echo again | ctl ipfs-cluster-2 add -Q -)
                 until_true ctl ipfs-cluster-0 pin ls "$cid"
+                copies_later ipfs-cluster-2 ipfs-cluster-0
                 """);
     }
 
     @Test
     void thePodsOfACollaborativeClusterFollowTheFirst() throws IOException {
         places(pods("resources: [../collaborative]") + """
+                # As for a follower outside, to which the entrance opens only the cluster's port.
+                for i in 0 1; do ip -n ipfs-cluster-$i rule add dport 4001 blackhole; done
                 start ipfs-cluster-0
-                start ipfs-cluster-1
-                ready 0 1
+                ready 0
                 cid=$(echo hello | ctl ipfs-cluster-0 add -Q -)
-                until_true inside ipfs-cluster-1 ipfs-cluster-service shell cluster:pin-ls "$cid"
+                start ipfs-cluster-1
+                pinned() { inside ipfs-cluster-1 ipfs-cluster-service shell cluster:status --local "$cid" | grep -w PINNED; }
+                until_true pinned
+                stop ipfs-cluster-0
+                test "$(inside ipfs-cluster-1 curl --silent --noproxy '*' "127.0.0.1:8080/ipfs/$cid")" = hello
                 """);
     }
 
@@ -215,12 +204,13 @@ class NamespacesTest {
                 pinned() { [ "$(inside ipfs-cluster-1 ipfs-cluster-ctl status "$cid" | grep -c PINNED)" = 3 ]; }
                 until_true pinned
                 inside ipfs-cluster-1 ipfs-cluster-ctl status "$cid"
+                copies_later ipfs-cluster-2 ipfs-cluster-0
                 """);
         assertThat(status).containsSubsequence(": PINNED", ": PINNED", ": PINNED");
     }
 
     /** Writes what the peers of compose.yaml run, with the page's variables and further options of Compose. */
-    private void composePeers(String options) throws IOException {
+    private JsonNode composePeers(String options) throws IOException {
         assumeTrue(run("command -v docker-compose").exitCode() == 0, "needs docker-compose, which reads the files");
         String secrets = ManualSection.of("deploy/containers.md", "Several containers")
                 .block(0)
@@ -237,6 +227,7 @@ class NamespacesTest {
                     JSON.getTypeFactory().constructMapType(Map.class, String.class, String.class));
             start("cluster" + i, variables, "entrypoint.sh daemon");
         }
+        return services;
     }
 
     @Test
@@ -251,6 +242,7 @@ class NamespacesTest {
                     cid=$(echo $i | ctl cluster$i add -Q -)
                     until_true ctl cluster$(((i + 1) % 3)) pin ls "$cid"
                 done
+                copies_later cluster0 cluster1
                 """);
     }
 
@@ -259,20 +251,31 @@ class NamespacesTest {
     void peersOfTheComposeFileUseKubo() throws Exception {
         Optional<Path> kubo = ForeignProcess.find("KUBO_BIN", "ipfs");
         assumeTrue(kubo.isPresent(), "needs Kubo: KUBO_BIN names it");
-        composePeers("-f kubo.yaml");
+        JsonNode services = composePeers("-f kubo.yaml");
+        assertThat(services.at("/ipfs0/image").asText())
+                .endsWith(":v"
+                        + run("'" + kubo.get() + "' version --number")
+                                .expectSuccess()
+                                .strip());
         Files.copy(kubo.get(), folder.resolve("ipfs"));
         for (int i = 0; i < 3; i++) {
             // what the image of Kubo does, without the public network
-            start("ipfs" + i, Map.of("IPFS_TELEMETRY", "off"), """
+            start(
+                    "ipfs" + i,
+                    Map.of(
+                            "IPFS_TELEMETRY",
+                            "off",
+                            "IPFS_PROFILE",
+                            services.at("/ipfs" + i + "/environment/IPFS_PROFILE")
+                                    .asText()),
+                    """
                     bash -ec '
                     ipfs() { ../ipfs "$@"; }
-                    ipfs init --profile=test
-                    ipfs bootstrap rm --all
-                    ipfs config --json AutoConf.Enabled false
+                    ipfs init ${IPFS_PROFILE:+--profile=$IPFS_PROFILE}
+                    ipfs config profile apply autoconf-off
                     ipfs config --json AutoTLS.Enabled false
                     ipfs config Routing.Type none
                     ipfs config Addresses.API /ip4/0.0.0.0/tcp/5001
-                    ipfs config --json Addresses.Swarm "[\\"/ip4/0.0.0.0/tcp/4001\\"]"
                     exec ../ipfs daemon'""");
         }
 
@@ -287,6 +290,7 @@ class NamespacesTest {
                 until_true pinned
                 inside cluster2 ipfs-cluster-ctl status "$cid"
                 inside ipfs2 ../ipfs pin ls --type recursive
+                copies_later cluster0 cluster1
                 """);
         assertThat(status).containsSubsequence(": PINNED", ": PINNED", ": PINNED", " recursive");
     }

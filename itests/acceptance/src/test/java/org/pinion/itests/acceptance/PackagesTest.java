@@ -132,6 +132,9 @@ class PackagesTest {
 
                 not env --unset=CLUSTER_TOKEN ipfs-cluster-ctl id
 
+                ipfs-cluster-service shell cluster:pin-ls | grep "$cid"
+                install -d -o ipfs /srv/disk
+                ipfs-cluster-ctl disks add /srv/disk 2>&1 | grep -F ReadWritePaths=-/srv/disk
                 # again, as an upgrade does
                 before=$(systemctl show --property MainPID ipfs-cluster)
                 dpkg -i /mnt/pinion_*.deb

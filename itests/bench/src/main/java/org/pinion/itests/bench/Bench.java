@@ -59,6 +59,7 @@ public final class Bench {
             "gc",
             "healing",
             "relay",
+            "tunnel",
             "proxy",
             "kubo",
             "add",
@@ -145,6 +146,7 @@ public final class Bench {
             case "tokens" -> new TokenBench(folder.resolve("tokens"), table).run();
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();
+            case "tunnel" -> new TunnelBench(folder.resolve("tunnel"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();
             case "proxy" -> new ProxyBench(folder.resolve("proxy"), table).run();
             case "add" -> new KuboAddBench(folder.resolve("add"), table).run();
