@@ -122,7 +122,8 @@ public final class KuboSource extends ImportSource {
             Path folder = named.isEmpty() ? Path.of(System.getProperty("user.home"), ".ipfs") : Path.of(named);
             try (InputStream config = Files.newInputStream(folder.resolve("config"))) {
                 boolean isSame = new String(config.readNBytes(MAX_JSON_BYTES), StandardCharsets.UTF_8)
-                        .contains("\"PeerID\": \"" + peerId + "\"");
+                        .replaceAll("\\s", "")
+                        .contains("\"PeerID\":\"" + peerId + "\"");
                 return isSame ? Optional.of(folder) : Optional.empty();
             }
         } catch (IOException | InvalidPathException elsewhere) {
