@@ -82,6 +82,14 @@ public final class EmbeddedSwitch implements NodeSwitch {
         } else if (document.section(EMBEDDED) == null) {
             throw new IllegalArgumentException(
                     file + " has no section " + KUBO + "; a configuration that comes from a URL must be changed there");
+        } else if (kubo.isInPrivateNetwork()
+                && LoadedConfig.of(folder, environment)
+                        .values(EMBEDDED)
+                        .text("swarm_key")
+                        .isEmpty()) {
+            throw new IllegalArgumentException(
+                    "Kubo is in a private IPFS network, and this peer's node would serve the content to anyone; first set "
+                            + EMBEDDED + ".swarm_key to the last line of Kubo's swarm.key");
         }
         // The key first: a node that started without it would generate another identity.
         writeKey(PeerPaths.own(folder).resolve("ipfs").resolve("key"), key, lines);

@@ -164,4 +164,14 @@ class EmbeddedSwitchTest {
                     .isEqualTo("4a".repeat(32));
         }
     }
+
+    @Test
+    void aPeerThatIsEmbeddedAlreadyIsNotToldToImportFromAPrivateNetwork() throws IOException {
+        init("embedded");
+        writeKuboConfig(ID, "");
+        Files.writeString(kubo.resolve("swarm.key"), "/key/swarm/psk/1.0.0/\n/base16/\n" + "ab".repeat(32));
+
+        assertThatThrownBy(this::run).hasMessageContaining("would serve the content to anyone");
+        assertThat(peer.resolve("pinion/ipfs/key")).doesNotExist();
+    }
 }
