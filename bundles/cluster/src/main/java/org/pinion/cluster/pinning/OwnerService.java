@@ -114,8 +114,15 @@ final class OwnerService implements PinOwners, OwnerLookup {
                 && holders.size() >= derived.options().replicationMin()
                 && !PinDerivation.hasRules(derived.options())
                 && (known == null || known.sizeAtDepth(derived).isEmpty());
-        Pin pin = needsHolders ? derived.withAllocations(holders) : derived;
+        Pin pin = needsHolders ? derived.withAllocations(holders) : withFurtherCopiesLike(content, derived, stored);
         return shards.afterRenewing(pin, () -> pins.put(ownership, pin, PinWrite.Intent.OWNER, PinWriter.Placing.KEEP));
+    }
+
+    /** An owner's preferred peers matter only if the holders change anyway. */
+    private static Pin withFurtherCopiesLike(Pin content, Pin derived, Pin stored) {
+        return MergeRules.keepsPlacement(derived, derived, stored)
+                ? derived
+                : PinWriter.preferringPeersOf(derived, content);
     }
 
     private CompletionStage<?> putParts(List<Pin> parts, PinOwner owner) {

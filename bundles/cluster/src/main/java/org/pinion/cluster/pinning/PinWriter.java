@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
@@ -199,6 +200,10 @@ public final class PinWriter {
                 && terms.replicatedAs(PinTerms.of(given.options())).equals(terms)) {
             return derived.withAllocations(given.allocations());
         }
+        return preferringPeersOf(derived, given);
+    }
+
+    static Pin preferringPeersOf(Pin derived, Pin given) {
         return preferring(
                 derived, given.allocations().isEmpty() ? given.options().userAllocations() : given.allocations());
     }
@@ -257,7 +262,10 @@ public final class PinWriter {
         List<PeerId> ownFirst = stored.allocations().stream()
                 .sorted(Comparator.comparing(peer -> !own.contains(peer)))
                 .toList();
-        return allocator.allocate(preferring(pin, own), stored.withAllocations(ownFirst), Set.of(), settings);
+        List<PeerId> preferred = Stream.concat(own.stream(), pin.options().userAllocations().stream())
+                .distinct()
+                .toList();
+        return allocator.allocate(preferring(pin, preferred), stored.withAllocations(ownFirst), Set.of(), settings);
     }
 
     /** Removes the stored pin, but neither its shards nor the records of its owners. */

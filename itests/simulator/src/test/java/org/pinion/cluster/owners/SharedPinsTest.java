@@ -213,6 +213,19 @@ class SharedPinsTest extends OwnersFixture {
     }
 
     @Test
+    void aUsersFurtherCopyGoesToThePeerThatTheyPrefer() {
+        for (int number = 60; number < 68; number++) {
+            Cid cid = cid(number);
+            SimulatedPeer preferred = cluster.peers.get(1 + number % 2);
+            (number < 64 ? a.operator() : a.as(ALICE)).pin(pin(cid, options -> options.userAllocations(List.of(a.id))));
+
+            a.as(ALICE).pin(pin(cid, options -> options.replication(2, 2).userAllocations(List.of(preferred.id))));
+
+            assertThat(a.pin(cid).orElseThrow().allocations()).containsExactlyInAnyOrder(a.id, preferred.id);
+        }
+    }
+
+    @Test
     void aPinThatAnAdministratorRenamesStaysTheUsers() {
         a.as(ALICE).pin(pin(X));
         await(a.as(ADMIN).service(PinMerger.class).edit(pin(X, options -> options.name("report")), PinMerge.KEEP));
