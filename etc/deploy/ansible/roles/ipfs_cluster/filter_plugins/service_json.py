@@ -87,6 +87,8 @@ def files(defaults, variables, addresses, existing, last_declared, peerstore):
         elif path == ("cluster", "secret") and wanted == before:
             # The inventory has not heard of the rotation.
             put(service, path, value)
+        elif path == ("cluster", "previous_secret") and not last and value == declared["cluster"]["secret"]:
+            service["cluster"]["secret"] = current["cluster"]["secret"]
     disks = [LISTS["disks"](item) for store in service.get("datastore", {}).values() for item in store.get("disks") or []]
     return {"declared": declared, "service": service, "disks": disks}
 
