@@ -90,7 +90,7 @@ final class ServiceCommand {
         return surroundings.folder(config, ".ipfs-cluster");
     }
 
-    /** As {@link #folder}, but a user who has named none and has no peer of their own means that of the systemd unit. */
+    /** As {@link #folder}, but falls back to the systemd unit's folder if none is named and the default one has no peer. */
     Path runningFolder() {
         Path packaged = Path.of("/var/lib/ipfs-cluster/peer");
         boolean named = config != null

@@ -120,10 +120,11 @@ public final class KuboSource extends ImportSource {
         try {
             String named = JsonRows.text(JsonRows.field(document("diag/sys"), "environment"), "IPFS_PATH");
             Path folder = named.isEmpty() ? Path.of(System.getProperty("user.home"), ".ipfs") : Path.of(named);
-            try (InputStream config = Files.newInputStream(folder.resolve("config"))) {
-                boolean isSame = new String(config.readNBytes(MAX_JSON_BYTES), StandardCharsets.UTF_8)
-                        .replaceAll("\\s", "")
-                        .contains("\"PeerID\":\"" + peerId + "\"");
+            try (JsonRows config =
+                    new JsonRows(Files.newInputStream(folder.resolve("config")), false, MAX_JSON_BYTES, () -> {})) {
+                boolean isSame = config.next()
+                        && JsonRows.text(JsonRows.field(config.row(), "Identity"), "PeerID")
+                                .equals(peerId);
                 return isSame ? Optional.of(folder) : Optional.empty();
             }
         } catch (IOException | InvalidPathException elsewhere) {
