@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.TreeMap;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.file.RemoteConfigSource.SourceUnavailableException;
@@ -73,6 +74,10 @@ final class TemplateDownload {
         if (local.isFaulty(label)) {
             throw new IllegalArgumentException(String.join("; ", local.faults()));
         }
-        return ActiveSection.of(local.schema().get(label), local.values(label)).properties();
+        ActiveSection section = ActiveSection.of(local.schema().get(label), local.values(label));
+        Map<String, Object> properties = new TreeMap<>(section.properties());
+        // No service of secrets runs yet, and these properties are not stored.
+        properties.putAll(section.secrets());
+        return properties;
     }
 }

@@ -99,9 +99,12 @@ record EmbeddedSettings(
 
     /** Reads the component's properties. */
     static EmbeddedSettings of(Map<String, Object> properties) {
+        return of(properties, properties.containsKey(ClusterConfig.SWARM_KEY_PROPERTY));
+    }
+
+    static EmbeddedSettings of(Map<String, Object> properties, boolean hasSwarmKey) {
         SectionValues section = SectionValues.of(properties);
         boolean isPrivate = properties.containsKey(ClusterConfig.PRIVATE_PROPERTY);
-        boolean hasSwarmKey = properties.containsKey(ClusterConfig.SWARM_KEY_PROPERTY);
         String storageMax = section.text("storage_max");
         return new EmbeddedSettings(
                 section.addresses("listen_multiaddresses"),

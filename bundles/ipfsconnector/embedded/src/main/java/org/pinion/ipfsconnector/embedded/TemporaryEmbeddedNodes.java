@@ -28,6 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchanges;
 import org.pinion.libp2p.api.HostFactory;
+import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.Routings;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
@@ -47,13 +48,20 @@ public final class TemporaryEmbeddedNodes implements TemporaryNodes {
 
     @Override
     public TemporaryNode open(Map<String, Object> section, Path folder, Executors executors) {
-        EmbeddedSettings settings = EmbeddedSettings.of(section);
+        String swarmKey = String.valueOf(section.getOrDefault("swarm_key", ""));
+        EmbeddedSettings settings = EmbeddedSettings.of(section, !swarmKey.isEmpty());
         RoutingChoice routing = settings.routing();
         // Blocks from HTTP gateways reach their callers through the blockstore, which this node lacks.
         RoutingChoice withoutGateways =
                 new RoutingChoice(routing.type(), routing.bootstrap(), routing.endpoints(), false);
         IpfsNetwork network = IpfsNetwork.open(
-                new IpfsNetwork.Options(List.of(), List.of(), withoutGateways, false, false, null),
+                new IpfsNetwork.Options(
+                        List.of(),
+                        List.of(),
+                        withoutGateways,
+                        false,
+                        false,
+                        swarmKey.isEmpty() ? null : NetworkSecret.ofHex(swarmKey)),
                 folder.resolve("key"),
                 new IpfsNetwork.Parts(
                         load(HostFactory.class),

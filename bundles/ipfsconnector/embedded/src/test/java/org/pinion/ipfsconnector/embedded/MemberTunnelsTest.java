@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.config.TestSection;
 import org.pinion.ipfsconnector.embedded.RealNodes.Node;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
@@ -191,5 +193,20 @@ class MemberTunnelsTest {
 
         assertThat(a.ipfs().swarmPeers().join()).containsExactly(inside.ipfs().nodeId());
         assertCopies(a, inside, 1);
+    }
+
+    @Test
+    void aFollowerFetchesItsTemplateFromTheNetworkOfItsSwarmKey(@TempDir Path folder) throws Exception {
+        Peer a = peer(Map.of(ClusterConfig.SWARM_KEY_PROPERTY, true));
+        Cid cid = a.node().add(1, 100);
+        Map<String, Object> section = new HashMap<>(TestSection.of(
+                "ipfs_connector.embedded", Map.of("routing", "none", "bootstrap", new String[] {
+                    a.addresses().get(0).toString()
+                })));
+        section.put("swarm_key", "ab".repeat(32));
+
+        try (var node = new TemporaryEmbeddedNodes().open(section, folder, nodes.executors)) {
+            assertThat(node.fetchBlock(cid, LIMIT).join()).isEqualTo(a.ipfs().get(cid));
+        }
     }
 }

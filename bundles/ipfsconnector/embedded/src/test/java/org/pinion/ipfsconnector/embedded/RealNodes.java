@@ -36,7 +36,7 @@ import org.pinion.spi.flow.Cursor;
 /** Nodes on real sockets of the loopback device and a real store. */
 final class RealNodes implements AutoCloseable {
     private final Path folder;
-    private final ExecutorsComponent executors = new ExecutorsComponent();
+    final ExecutorsComponent executors = new ExecutorsComponent();
     private final List<Node> nodes = new ArrayList<>();
 
     RealNodes(Path folder) {
