@@ -23,7 +23,11 @@ import org.pinion.ipld.dag.car.CarReader;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.DocumentField;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.ContentAccess;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -51,8 +55,14 @@ final class BlockQueries {
     private BlockQueries() {}
 
     /** Offers this peer's blocks to the others. */
-    static void answer(ContentServices services) {
-        services.queries().answerWithStream(BLOCK, (caller, request) -> Cursor.of(pieces(services, request)));
+    static void answer(ContentServices services, Part<ContentAccess> access) {
+        services.queries().answerWithStream(BLOCK, (caller, request) -> {
+            if (!access.get().allows(caller)) {
+                throw new ClusterException(
+                        ErrorCode.FORBIDDEN, "this cluster is private; set cluster.private on peer " + caller + " too");
+            }
+            return Cursor.of(pieces(services, request));
+        });
     }
 
     private static List<Piece> pieces(ContentServices services, Wanted request) {

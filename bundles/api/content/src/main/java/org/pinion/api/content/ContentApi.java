@@ -47,6 +47,7 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.ContentAccess;
 
 /** The endpoints under {@code /content/} and {@code /resolve/}, and the query with which other peers read this peer's blocks. */
 @Component(
@@ -73,7 +74,7 @@ public final class ContentApi implements EndpointProvider {
         this.executors = executors;
         ContentServices services = ContentServices.of(secrets.peerId(), executors, parts);
         this.downloads = new BlockDownloads(services);
-        BlockQueries.answer(services);
+        BlockQueries.answer(services, parts.of(ContentAccess.class));
         ContentResolver resolver = new ReferenceResolver(downloads);
         parts.provide(ContentResolver.class, resolver);
         this.resolving = new ResolveEndpoints(resolver, services.contentNames());

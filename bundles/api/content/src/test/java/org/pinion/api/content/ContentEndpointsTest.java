@@ -24,6 +24,7 @@ import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,6 +42,8 @@ import org.pinion.ipld.dag.unixfs.DirectoryBuilder;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.query.Queries;
 
 /** Listing and reading through the REST API, the Java client and ipfs-cluster-ctl. */
 @Timeout(60)
@@ -267,5 +270,17 @@ class ContentEndpointsTest {
             }
         }
         return names;
+    }
+
+    @Test
+    void aPrivatePeerSendsNoBlockToAMemberThatWouldPublishIt() {
+        ReadingCluster.Peer holder = cluster.peers.get(1);
+        Cid secret = holder.text("secret");
+        holder.isPrivate = true;
+
+        assertThatThrownBy(() -> BlockQueries.download(
+                        new Queries(new Parts(cluster.services().context())), holder.id, secret, Duration.ofSeconds(5)))
+                .hasMessageContaining("cluster.private");
+        assertThat(holder.reads).hasValue(0);
     }
 }

@@ -80,6 +80,7 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.state.PinIndexes;
+import org.pinion.toolkit.internal.ContentAccess;
 
 /**
  * Three peers with the real content bundle over blockstores in memory. The first one has the real REST API on a socket, and
@@ -103,6 +104,7 @@ final class ReadingCluster implements AutoCloseable {
         final Map<Cid, byte[]> blocks = new ConcurrentHashMap<>();
         final AtomicInteger reads = new AtomicInteger();
         volatile boolean paused;
+        volatile boolean isPrivate;
         private final TestServices services = new TestServices();
         private final Part<QueryHandler> handler = services.part(QueryHandler.class);
         private final ContentApi api;
@@ -128,6 +130,7 @@ final class ReadingCluster implements AutoCloseable {
                 case "resolve" -> member((String) arguments[0]);
                 default -> "peer" + peers.indexOf(peer((PeerId) arguments[0]));
             }));
+            services.put(ContentAccess.class, caller -> !isPrivate);
             services.put(PeerQueries.class, new Queries());
             api = new ContentApi(services.context(), secrets(id), executors);
         }
