@@ -16,8 +16,12 @@ package org.pinion.ipfsconnector.embedded.pinstore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -43,6 +47,9 @@ import org.pinion.spi.flow.Cursor;
 public final class BlockIndex {
     private static final byte[] BUILT = {1};
     private static final byte[] BUILDING = {0};
+
+    /** Bounds a scan, because one block can be in millions of pins. */
+    private static final int ROWS_PER_BLOCK = 4;
 
     private final Datastore datastore;
     private final BlockLists lists;
@@ -159,7 +166,7 @@ public final class BlockIndex {
     }
 
     /**
-     * Those of the blocks that no pin contains, other than one that is written meanwhile after a walk.
+     * Those of the sorted blocks that no pin contains, other than one that is written meanwhile after a walk.
      *
      * @return null if the index did not cover every pin throughout
      * @throws ClusterException {@code UNAVAILABLE} if rows are unreadable
@@ -170,10 +177,41 @@ public final class BlockIndex {
             return null;
         }
 
+        Set<Multihash> pinned = pinnedInRange(rawBlocks);
         List<Cid> unpinned = rawBlocks.stream()
+                .filter(block -> !pinned.contains(block.multihash()))
                 .filter(block -> findPin(block, root -> true).isEmpty())
                 .toList();
         return isComplete() && coverageChanges.get() == before ? unpinned : null;
+    }
+
+    /** Some of the pinned blocks between the first and the last of a sorted list. One scan is several times cheaper than a seek for each. */
+    private Set<Multihash> pinnedInRange(List<Cid> blocks) {
+        Set<Multihash> pinned = new HashSet<>();
+        if (blocks.size() < 2) {
+            return pinned;
+        }
+        Map<Root, Boolean> isRecorded = new HashMap<>();
+        try {
+            datastore
+                    .scan(
+                            Space.NODE,
+                            NodeIndexRows.members(blocks.get(0)),
+                            NodeIndexRows.members(blocks.get(blocks.size() - 1)))
+                    .take(ROWS_PER_BLOCK * blocks.size())
+                    .forEach(row -> {
+                        Multihash block = NodeIndexRows.hashOfMember(row.key());
+                        if (!pinned.contains(block)
+                                && isRecorded.computeIfAbsent(
+                                        NodeIndexRows.decodeRoot(row.value()),
+                                        root -> root.equals(recorded(root.cid(), new AtomicBoolean())))) {
+                            pinned.add(block);
+                        }
+                    });
+        } catch (CorruptDataException leftToTheSingleLookups) {
+            return Set.of();
+        }
+        return pinned;
     }
 
     /** Whether the blocks of a pin can be named without reading them. */

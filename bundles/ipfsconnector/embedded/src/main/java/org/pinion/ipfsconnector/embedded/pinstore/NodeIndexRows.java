@@ -22,6 +22,7 @@ import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -102,6 +103,10 @@ final class NodeIndexRows {
         block.multihash().writeTo(out);
         Varint.write(block.codec(), out);
         return out.putLong(id).array();
+    }
+
+    static Multihash hashOfMember(byte[] key) {
+        return Multihash.read(ByteBuffer.wrap(key).position(PREFIX_BYTES));
     }
 
     static byte[] orphan(long id) {
