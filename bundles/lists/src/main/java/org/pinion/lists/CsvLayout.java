@@ -61,6 +61,48 @@ record CsvLayout(char separator, long headingLine, List<String> headings, int ci
      * @return null if the list is not a table
      */
     static @Nullable CsvLayout of(List<LineReader.Line> preamble, String row) {
+        CsvLayout layout = withLastHeadings(preamble, row);
+        if (layout == null || layout.headings.size() == 1) {
+            return layout;
+        }
+        int width = layout.headingLine == 0 ? split(row, layout.separator).size() : layout.headings.size();
+        CsvLayout best = new CsvLayout(layout.separator, 0, List.of(), layout.cidColumn, layout.isPadded);
+        for (LineReader.Line line : preamble) {
+            CsvLayout other = new CsvLayout(
+                    layout.separator,
+                    line.number(),
+                    split(line.text(), layout.separator),
+                    layout.cidColumn,
+                    isPadded(line.text(), layout.separator));
+            // A row with a mistyped CID is a bad row, not a row of headings.
+            boolean isCandidate = line.number() == layout.headingLine
+                    || (other.headings.size() == width
+                            && !isDeclaration(line.text())
+                            && !TextLines.isComment(line.text())
+                            && !ContentReferences.resemblesCid(line.text()));
+            if (isCandidate && other.likelihood() > best.likelihood()) {
+                best = other;
+            }
+        }
+        return best;
+    }
+
+    /** How much the headings look like such, rather than like a title, a row of units or a row without a CID; 0 if not at all. */
+    private long likelihood() {
+        long known =
+                headings.stream().filter(text -> ListField.of(text) != null).count();
+        if (headings.isEmpty() || (known == 0 && headings.get(cidColumn).isBlank())) {
+            return 0;
+        }
+        return 1
+                + known
+                + headings.stream()
+                        .filter(text -> text.chars().anyMatch(Character::isLetter))
+                        .count();
+    }
+
+    /** The layout if nothing stands between the headings and the first row with a CID. */
+    private static @Nullable CsvLayout withLastHeadings(List<LineReader.Line> preamble, String row) {
         CsvLayout named = withCidHeading(preamble, row);
         if (named != null && (row.isEmpty() || isReference(split(row, named.separator), named.cidColumn))) {
             return named;
@@ -127,7 +169,6 @@ record CsvLayout(char separator, long headingLine, List<String> headings, int ci
             if (column >= 0 && cells.size() > 1) {
                 LineReader.Line last = preamble.isEmpty() ? null : preamble.get(preamble.size() - 1);
                 List<String> headings = last == null ? List.of() : split(last.text(), separator);
-                // A row with a mistyped CID is a bad row, not a row of headings.
                 return last != null
                                 && headings.size() == cells.size()
                                 && !isDeclaration(last.text())

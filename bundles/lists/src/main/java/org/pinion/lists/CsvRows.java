@@ -35,6 +35,11 @@ final class CsvRows {
     private static final int MAX_COLUMNS = 1024;
     private static final int MAX_LISTED_COLUMNS = 10;
 
+    /** After so many rows, or characters, without a CID in another column, the first one counts as the only one. */
+    private static final int MAX_HELD_ROWS = 10_000;
+
+    private static final int MAX_HELD_CHARS = 2 << 20;
+
     /** Quoted cells keep their blanks, so that an exported name is read back exactly. */
     private static final FieldModifier STRIP_UNQUOTED = new FieldModifier() {
         @Override
@@ -52,6 +57,12 @@ final class CsvRows {
     private final boolean hasCidHeading;
     /** Whether a row has had other content in a second column. */
     private boolean hasRivalColumn;
+
+    /** The rows that wait until it is known which columns have CIDs. */
+    private final List<Runnable> held = new ArrayList<>();
+
+    private long heldChars;
+    private boolean isHolding;
 
     CsvRows(CsvLayout layout, ItemSelector items) {
         this.layout = layout;
@@ -89,6 +100,7 @@ final class CsvRows {
 
     /** Reads the rest of the text. */
     void read(LineReader text) throws IOException {
+        isHolding = !hasCidHeading && items.needsCertainColumn();
         long offset = text.lineCount();
         long nextLine = offset + 1;
         try (CsvReader<CsvRecord> rows = parser(layout.separator(), layout.isPadded())
@@ -99,9 +111,10 @@ final class CsvRows {
                 List<String> cells = row.getFields();
                 nextLine = line + 1 + lineBreaks(cells);
                 if (!isFiller(cells)) {
-                    row(line, nextLine - 1, cells);
+                    rowInTurn(line, nextLine - 1, cells);
                 }
             }
+            release();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } catch (CsvParseException e) {
@@ -109,6 +122,7 @@ final class CsvRows {
             if (e.getCause() instanceof RuntimeException cause && !(cause instanceof CsvParseException)) {
                 throw cause;
             }
+            release();
             items.invalid(
                     nextLine, "the row is too long, or a quotation mark is misplaced" + PinListReader.REST_NOT_READ);
         }
@@ -142,6 +156,26 @@ final class CsvRows {
                         && cells.get(layout.cidColumn())
                                 .replace("\ufeff", "")
                                 .equals(layout.headings().get(layout.cidColumn())));
+    }
+
+    private void rowInTurn(long line, long lastLine, List<String> cells) {
+        if (!isHolding) {
+            row(line, lastLine, cells);
+            return;
+        }
+        held.add(() -> row(line, lastLine, cells));
+        heldChars += cells.stream().mapToInt(cell -> cell.length() + 1).sum();
+        // Looking for the findings notices a rival column.
+        findings(line, cells, fields.isEmpty() ? withoutHeadings(cells) : options(cells));
+        if (hasRivalColumn || held.size() >= MAX_HELD_ROWS || heldChars > MAX_HELD_CHARS) {
+            release();
+        }
+    }
+
+    private void release() {
+        isHolding = false;
+        held.forEach(Runnable::run);
+        held.clear();
     }
 
     private void row(long line, long lastLine, List<String> cells) {

@@ -56,6 +56,11 @@ final class ItemSelector {
                 : found;
     }
 
+    /** Whether a guessed column is not used, as for unpinning. */
+    boolean needsCertainColumn() {
+        return selection.cautious() && selection.fields().isEmpty() && !selection.allFields();
+    }
+
     private boolean isNamed(List<String> field) {
         return selection.fields().stream().anyMatch(choice -> matches(choice, field, false));
     }

@@ -140,4 +140,25 @@ class CsvListTest {
                         .metadata(Map.of("a", "1", "b", "2"))
                         .build());
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Brown hare,,2,draft", "Brown hare,n/a,2,draft", "text,hash,copies,", "Brown hare,$Cx,2,pinned"})
+    void aRowWithoutACidIsNotTakenForTheHeadings(String second) throws IOException {
+        List<String> items = read("Animals,,,\nname,image_cid,replication,status\n" + second + "\nRed fox,$A,2,pinned");
+
+        assertThat(items).hasSize(2).endsWith("4 $A Red fox").first().asString().startsWith("3 ! ");
+    }
+
+    @Test
+    void aListWithoutHeadingsDoesNotGetThemFromItsFirstRow() throws IOException {
+        assertThat(read("hare,\nfox,$A")).containsExactly("1 ! the row has no CID in column 2", "2 $A fox");
+    }
+
+    @Test
+    void nothingIsUnpinnedFromAColumnThatALaterRowMakesUncertain() throws IOException {
+        byte[] list = TestLists.expand("keep,drop\n$A,\n$B,$C").getBytes(StandardCharsets.UTF_8);
+
+        assertThat(TestLists.items(list, TestLists.UNPIN)).hasSize(3).allMatch(ListItem.LeftOut.class::isInstance);
+    }
 }
