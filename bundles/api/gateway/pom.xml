@@ -14,6 +14,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.eclipse.jetty.compression</groupId>
+      <artifactId>jetty-compression-gzip</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.ipld.multiformats</artifactId>
     </dependency>

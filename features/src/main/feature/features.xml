@@ -72,11 +72,14 @@
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty.http2/jetty-http2-hpack/${jetty.version}</bundle>
     <bundle start-level="45">mvn:org.pinion/org.pinion.api.http2/${project.version}</bundle>
   </feature>
-  <feature name="pinion-jetty-client" description="Jetty HTTP client" version="${jetty.version}">
+  <feature name="pinion-jetty-gzip" description="Jetty's gzip compression" version="${jetty.version}">
     <feature>pinion-jetty</feature>
-    <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-alpn-client/${jetty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty.compression/jetty-compression-common/${jetty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty.compression/jetty-compression-gzip/${jetty.version}</bundle>
+  </feature>
+  <feature name="pinion-jetty-client" description="Jetty HTTP client" version="${jetty.version}">
+    <feature>pinion-jetty-gzip</feature>
+    <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-alpn-client/${jetty.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:org.eclipse.jetty/jetty-client/${jetty.version}</bundle>
   </feature>
   <feature name="pinion-jetty-server" description="Jetty HTTP/1.1 and HTTP/2 server" version="${jetty.version}">
@@ -457,6 +460,7 @@
     <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-caffeine</feature>
+    <feature>pinion-jetty-gzip</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.gateway/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-content" description="The REST endpoints that list and read content" version="${project.version}">

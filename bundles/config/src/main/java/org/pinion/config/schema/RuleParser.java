@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.schema.SettingKey.Rule;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.ByteSize;
 import org.pinion.spi.ipfsconnector.RpcEndpoint;
@@ -60,7 +61,9 @@ final class RuleParser {
             "http_url",
             Format.HTTP_URL,
             "rpc_address",
-            Format.RPC_ADDRESS);
+            Format.RPC_ADDRESS,
+            "sites",
+            Format.SITES);
 
     private final Attributes rule;
     private final ValueType type;
@@ -72,7 +75,8 @@ final class RuleParser {
         BYTE_SIZE("bytes like 10GB or 512MiB"),
         BYTE_SIZE_OR_AUTO("bytes like 10GB or 512MiB, or auto"),
         HTTP_URL("a URL like https://example.com"),
-        RPC_ADDRESS("an address with /tcp, or /unix with a path");
+        RPC_ADDRESS("an address with /tcp, or /unix with a path"),
+        SITES("host names without a scheme or a port, each with a name of the cluster or an /ipns/ or /ipfs/ path");
 
         private final String words;
 
@@ -87,10 +91,18 @@ final class RuleParser {
                     case BYTE_SIZE_OR_AUTO -> text.equals("auto") || ByteSize.isOne(text);
                     case HTTP_URL -> isHttp(new URI(text));
                     case RPC_ADDRESS -> RpcEndpoint.of(Multiaddr.parse(text)).port() > 0;
+                    case SITES -> isSite(text);
                 };
             } catch (URISyntaxException | IllegalArgumentException e) {
                 return false;
             }
+        }
+
+        private static boolean isSite(String entry) {
+            String target = entry.substring(entry.indexOf('=') + 1);
+            return entry.matches("[\\w-]{1,63}(\\.[\\w-]{1,63})*=.+")
+                    && (target.matches("[^/\\s]+")
+                            || !IpfsPath.parseNormalized(target).rootText().isEmpty());
         }
 
         private static boolean isHttp(URI url) {
@@ -204,8 +216,10 @@ final class RuleParser {
             words.add("a list with an item that matches " + pattern);
         }
         if (rule.has("format")) {
-            requireTexts("format");
             Format format = rule.choice("format", FORMATS, "");
+            if (format != Format.SITES) {
+                requireTexts("format");
+            }
             conditions.add(value -> value.equals("") || items(value).stream().allMatch(format::accepts));
             words.add(format.words);
         }
@@ -231,6 +245,11 @@ final class RuleParser {
     }
 
     private static List<String> items(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return map.entrySet().stream()
+                    .map(entry -> entry.getKey() + "=" + entry.getValue())
+                    .toList();
+        }
         return value instanceof List<?> list
                 ? list.stream().map(String::valueOf).toList()
                 : List.of((String) value);

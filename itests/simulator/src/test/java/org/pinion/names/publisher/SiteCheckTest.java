@@ -151,10 +151,13 @@ class SiteCheckTest extends NamesFixture {
     }
 
     @Test
-    void aPartialCheckIsReported() throws IOException {
-        assertThat(first.publish("", "cid=" + site("a/".repeat(70) + INDEX)).get("hint"))
-                .asString()
-                .contains("only 64 entries were checked");
+    void aSiteThatCannotBeCheckedCompletelyIsRefused() throws IOException {
+        assertRefused(site("a/".repeat(70) + INDEX), "only 64 levels deep", "--no-check");
+    }
+
+    @Test
+    void aFaultyHeaderRuleIsRefused() throws IOException {
+        assertRefused(site(INDEX, "_headers=/*\n Basic-Auth: a:b"), "_headers: line 2");
     }
 
     @Test

@@ -20,8 +20,8 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
@@ -37,13 +37,13 @@ public final class ContentResponse {
 
     private final Exchange exchange;
     private final Preconditions conditions;
-    private final Map<String, String> headers = new LinkedHashMap<>();
+    private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private int status = 200;
     private int bufferBytes = BUFFER_BYTES;
 
     /** Writes a body. */
     public interface Content {
-        /** Writes all of it, and leaves the stream open. */
+        /** Writes all of it. Closing the stream only flushes it. */
         void writeTo(OutputStream out) throws IOException;
     }
 

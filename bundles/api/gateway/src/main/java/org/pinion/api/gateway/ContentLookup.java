@@ -14,11 +14,13 @@
 package org.pinion.api.gateway;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockedPathFilter;
 import org.pinion.api.common.KuboCodecs;
+import org.pinion.common.site.HeaderRules;
 import org.pinion.common.site.RedirectRules;
 import org.pinion.common.site.SiteFiles;
 import org.pinion.common.site.SiteTree;
@@ -166,5 +168,13 @@ final class ContentLookup implements SiteTree {
     /** A source for the archive of a path, which refuses the blocked paths below it. */
     BlockSource forArchive(BlockSource source, List<String> names, Cid target) {
         return BlockedPathFilter.of(source, reads.denylist(), root.aliasesBelow(names), target);
+    }
+
+    HeaderRules headers(Cid file) throws IOException {
+        return reads.cache().headers(file, () -> {
+            try (InputStream in = reader().open(file)) {
+                return HeaderRules.read(in);
+            }
+        });
     }
 }

@@ -71,6 +71,7 @@ final class GatewayRequest {
 
     private ResolvedPath resolved;
     private int status = 200;
+    private Map<String, String> siteHeaders = Map.of();
 
     /**
      * What a request asks for.
@@ -128,7 +129,9 @@ final class GatewayRequest {
     private void forBrowser() throws IOException {
         SiteOptions options = root.options();
         if (options != null && target.mount().isIsolated()) {
-            new SiteRouter(lookup, options, new SiteResponses()).answer(url());
+            SiteRouter router = new SiteRouter(lookup, options, new SiteResponses());
+            siteHeaders = router.headers(url());
+            router.answer(url());
             return;
         }
         Cid end;
@@ -211,7 +214,9 @@ final class GatewayRequest {
         // With "public", a shared cache would give the response to clients without the token.
         String caching =
                 request.header("authorization").isPresent() ? cacheControl.replace("public", "private") : cacheControl;
-        return new ContentResponse(exchange, etag, caching, modified)
+        ContentResponse response = new ContentResponse(exchange, etag, caching, modified);
+        siteHeaders.forEach(response::header);
+        return response.header("Cache-Control", caching)
                 .header("X-Ipfs-Path", path.text().replace('\r', ' ').replace('\n', ' '))
                 .header(
                         "X-Ipfs-Roots",
@@ -351,28 +356,45 @@ final class GatewayRequest {
         UnixFsNode.Mtime mtime = stat.mtime();
         // A name can be rolled back to an older file, which If-Modified-Since would take for unchanged.
         long seconds = mtime == null || root.ttl() != null ? 0 : mtime.seconds();
+        String type = siteHeaders.getOrDefault(
+                "Content-Type",
+                MediaTypes.ofName(request.parameter("filename").isEmpty() ? name : request.parameter("filename")));
+        String caching = siteHeaders.getOrDefault("Cache-Control", root.caching());
+        boolean varies = root.options() != null
+                && status == 200
+                && SiteCompression.suits(type, stat.fileBytes())
+                && !caching.contains("no-transform");
+        boolean compresses = varies && SiteCompression.isAccepted(request);
+        // The tag is weak, because peers with other versions of zlib send other bytes.
         ContentResponse response = response(
-                "\"" + shownAs + "\"",
-                status != 200 && root.options() != null ? "no-store" : root.caching(),
+                compresses ? "W/\"" + shownAs + ".gzip\"" : "\"" + shownAs + "\"",
+                status != 200 && root.options() != null ? "no-store" : caching,
                 seconds > 0 && seconds <= LATEST_SECONDS ? Instant.ofEpochSecond(seconds) : null);
-        ByteRange range;
+        if (varies) {
+            response.header(
+                    "Vary",
+                    "Accept-Encoding" + (siteHeaders.containsKey("Vary") ? ", " + siteHeaders.get("Vary") : ""));
+        }
+        ByteRange range = new ByteRange(0, stat.fileBytes());
         if (status != 200) {
             response.asError(status, stat.fileBytes());
-            range = new ByteRange(0, stat.fileBytes());
         } else if (response.sendIfNotModified()) {
             return;
+        } else if (compresses) {
+            response.header("Content-Encoding", "gzip");
         } else {
             range = response.selectRange(stat.fileBytes());
         }
-        String type = MediaTypes.ofName(request.parameter("filename").isEmpty() ? name : request.parameter("filename"));
         if (type == null) {
             type = new FileHeadReader(blocks, reads.local(), reads.cache()).sniff(cid, stat.fileBytes(), range);
         }
         if (type != null) {
             response.header("Content-Type", type);
         }
+        ByteRange sent = range;
+        ContentResponse.Content content = out -> reader.copy(cid, sent.from(), sent.length(), out);
         named(response, name.isEmpty() ? cid.toString() : name)
-                .send(out -> reader.copy(cid, range.from(), range.length(), out));
+                .send(compresses ? SiteCompression.compress(content) : content);
     }
 
     private boolean redirectedToTrailingSlash() throws IOException {

@@ -17,6 +17,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.site.HeaderRules;
 import org.pinion.common.site.RedirectRules;
 import org.pinion.ipld.dag.unixfs.ResolvedPath;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
@@ -49,6 +50,7 @@ final class LookupCache {
     private final LazyCache<Cid, String> mediaTypes;
     private final LazyCache<Cid, RedirectRules> redirects;
     private final LazyCache<Cid, RedirectRules> siteRules;
+    private final LazyCache<Cid, HeaderRules> headers;
     private final LazyCache<ChildKey, Child> children;
 
     private record ChildKey(Cid directory, String name) {}
@@ -68,6 +70,7 @@ final class LookupCache {
         mediaTypes = new LazyCache<>(capacity);
         redirects = new LazyCache<>(Math.min(capacity, MAX_REDIRECT_FILES));
         siteRules = new LazyCache<>(Math.min(capacity, MAX_SITE_RULES));
+        headers = new LazyCache<>(Math.min(capacity, MAX_SITE_RULES));
         children = new LazyCache<>(capacity);
     }
 
@@ -112,8 +115,15 @@ final class LookupCache {
     }
 
     RedirectRules redirects(Cid file, RedirectRules.Dialect dialect, Lookup<RedirectRules> lookup) throws IOException {
-        LazyCache<Cid, RedirectRules> cache = dialect == RedirectRules.Dialect.NETLIFY ? siteRules : redirects;
-        RedirectRules rules = cache.get(file);
+        return rules(dialect == RedirectRules.Dialect.NETLIFY ? siteRules : redirects, file, lookup);
+    }
+
+    HeaderRules headers(Cid file, Lookup<HeaderRules> lookup) throws IOException {
+        return rules(headers, file, lookup);
+    }
+
+    private static <T> T rules(LazyCache<Cid, T> cache, Cid file, Lookup<T> lookup) throws IOException {
+        T rules = cache.get(file);
         if (rules == null) {
             rules = lookup.get();
             cache.put(file, rules);

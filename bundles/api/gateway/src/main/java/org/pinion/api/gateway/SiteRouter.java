@@ -15,7 +15,9 @@ package org.pinion.api.gateway;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.site.HeaderRules;
 import org.pinion.common.site.RedirectRules;
 import org.pinion.common.site.SiteFiles;
 import org.pinion.common.site.SiteUrl;
@@ -53,6 +55,12 @@ final class SiteRouter {
         this.files = new SiteFiles(lookup, lookup.rootCid());
         this.options = options;
         this.responses = responses;
+    }
+
+    /** What the site's {@code _headers} sets for a URL. */
+    Map<String, String> headers(SiteUrl url) throws IOException {
+        SiteFiles.Entry file = unlessBlocked(HeaderRules.FILE);
+        return file == null ? Map.of() : lookup.headers(file.cid()).of(url.path());
     }
 
     void answer(SiteUrl url) throws IOException {

@@ -16,6 +16,11 @@ package org.pinion.api.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -379,6 +385,53 @@ class ClusterSitesTest {
         assertThat(RawResponse.get(port, "127.0.0.1", "/ipfs/" + live + "/", "Authorization: Bearer token")
                         .header("Cache-Control"))
                 .startsWith("private,");
+    }
+
+    @Test
+    void headersApplyOnlyOnTheSitesOwnOrigin() throws IOException {
+        live = directory(Map.of(
+                "index.html",
+                NODE.putFile("page"),
+                "_headers",
+                NODE.putFile("/*\n X-Frame-Options: DENY\n cache-control: no-cache")));
+        point(KEY, "/ipfs/" + live);
+
+        assertThat(get("/").head())
+                .contains("X-Frame-Options: DENY", "Cache-Control: no-cache")
+                .doesNotContain("max-age");
+        assertThat(RawResponse.get(port, "127.0.0.1", "/ipns/" + NAME + "/").head())
+                .contains(" 200 ")
+                .doesNotContain("DENY");
+    }
+
+    @Test
+    void textIsCompressedExceptInRangesAndUnderItsCid() throws Exception {
+        String script = "let n;\n".repeat(10_000);
+        live = directory(Map.of("app.js", NODE.putFile(script)));
+        point(KEY, "/ipfs/" + live);
+        String gzip = "Accept-Encoding: gzip, br";
+
+        HttpResponse<InputStream> compressed = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/ipns/" + NAME + "/app.js"))
+                                .header("Accept-Encoding", "gzip")
+                                .build(),
+                        HttpResponse.BodyHandlers.ofInputStream());
+        assertThat(new GZIPInputStream(compressed.body())).hasContent(script);
+        String ifCompressed =
+                "If-None-Match: " + compressed.headers().firstValue("ETag").orElseThrow();
+
+        assertThat(RawResponse.get(port, HOST, "/app.js", gzip, ifCompressed).head())
+                .contains(" 304 ", "Vary: Accept-Encoding");
+        assertThat(RawResponse.get(port, HOST, "/app.js", "Accept-Encoding: gzip;q=0", ifCompressed)
+                        .body())
+                .isEqualTo(script);
+        assertThat(RawResponse.get(port, HOST, "/app.js", gzip, "Range: bytes=0-2")
+                        .body())
+                .isEqualTo("let");
+        assertThat(RawResponse.get(port, "127.0.0.1", "/ipfs/" + live + "/app.js", gzip)
+                        .body())
+                .isEqualTo(script);
     }
 
     private static String visit(String host, String path) throws IOException {

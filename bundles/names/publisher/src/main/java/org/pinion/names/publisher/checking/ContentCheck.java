@@ -39,10 +39,13 @@ import org.pinion.toolkit.guard.Guards;
 public final class ContentCheck {
     private static final Duration BLOCK_TIMEOUT = Duration.ofSeconds(30);
 
-    /** A dataset can have too many entries to read them all, which must not prevent publishing it. */
-    private static final Duration WALK_TIME = Duration.ofSeconds(30);
+    /** The limits of the check that a response's status waits for. */
+    private static final Duration EARLY_TIME = Duration.ofSeconds(30);
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration EARLY_BLOCK_TIMEOUT = Duration.ofSeconds(3);
+
+    /** A check gets this long even if replication has used up the publish's time. */
+    private static final Duration MIN_TIME = Duration.ofMinutes(1);
 
     /** Each link and rule is resolved from the root, whose blocks may be on another peer. */
     private static final int CACHED_BLOCKS = 16;
@@ -67,17 +70,39 @@ public final class ContentCheck {
         }
     }
 
-    /**
-     * Checks replicated content as the gateway would serve it.
-     *
-     * @return a warning if only a part was checked; otherwise empty
-     * @throws ClusterException with the faults, or if a block cannot be read
-     */
-    public String inspect(Cid root, NameOptions options, BooleanSupplier isCancelled) {
-        if (root.codec() != Cid.DAG_PB) {
-            return "";
+    /** As {@link #inspect}, before replication. Returns false if the content is not in the cluster yet, or takes longer. */
+    public boolean inspectEarly(Cid root, NameOptions options, BooleanSupplier isCancelled) {
+        try {
+            return passes(root, options, EARLY_TIME, EARLY_BLOCK_TIMEOUT, isCancelled);
+        } catch (ClusterException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            return false;
         }
-        SiteInspection.Report report = report(root, options, isCancelled);
+    }
+
+    /**
+     * Checks all of replicated content as the gateway would serve it.
+     *
+     * @throws ClusterException with the faults, if a block cannot be read, or if the time is too short
+     */
+    public void inspect(Cid root, NameOptions options, Duration timeLeft, BooleanSupplier isCancelled) {
+        Duration time = timeLeft.compareTo(MIN_TIME) > 0 ? timeLeft : MIN_TIME;
+        if (!passes(root, options, time, BLOCK_TIMEOUT, isCancelled) && !isCancelled.getAsBoolean()) {
+            throw new ClusterException(
+                    ErrorCode.TOO_LARGE,
+                    "the folder is too large to check within " + time.toSeconds()
+                            + " s; raise --wait-timeout, or pass --no-check");
+        }
+    }
+
+    private boolean passes(
+            Cid root, NameOptions options, Duration time, Duration blockTimeout, BooleanSupplier isCancelled) {
+        if (root.codec() != Cid.DAG_PB) {
+            return true;
+        }
+        SiteInspection.Report report = report(root, options, time, blockTimeout, isCancelled);
         if (report.faultCount() > 0) {
             long unlisted = report.faultCount() - report.faults().size();
             throw new ClusterException(
@@ -85,16 +110,15 @@ public final class ContentCheck {
                     String.join(". ", report.faults()) + (unlisted == 0 ? "" : ". And " + unlisted + " more")
                             + ". To publish it as it is, pass --no-check");
         }
-        return report.isComplete()
-                ? ""
-                : "Warning: the folder is too large or too deep to check completely; only " + report.entries()
-                        + " entries were checked.";
+        return report.isComplete();
     }
 
-    private SiteInspection.Report report(Cid root, NameOptions options, BooleanSupplier isCancelled) {
-        long endNanos = executors.nanoTime() + WALK_TIME.toNanos();
-        try (ClusterReads.Reader origin = reads.get().open(BLOCK_TIMEOUT, /* usesNetwork= */ false);
-                BlockFetcher fetcher = new BlockFetcher(origin, RequestDeadline.after(TIMEOUT, executors))) {
+    private SiteInspection.Report report(
+            Cid root, NameOptions options, Duration time, Duration blockTimeout, BooleanSupplier isCancelled) {
+        long endNanos = executors.nanoTime() + time.toNanos();
+        try (ClusterReads.Reader origin = reads.get().open(blockTimeout, /* usesNetwork= */ false);
+                BlockFetcher fetcher =
+                        new BlockFetcher(origin, RequestDeadline.after(time.plus(blockTimeout), executors))) {
             Map<Cid, byte[]> cache = new BoundedMap<>(CACHED_BLOCKS, true);
             BlockSource blocks = cid -> cache.computeIfAbsent(cid, fetcher::getWithoutChildren);
             return new SiteInspection(

@@ -14,12 +14,14 @@
 package org.pinion.names.publisher.checking;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.site.HeaderRules;
 import org.pinion.common.site.RedirectRules;
 import org.pinion.common.site.SiteFiles;
 import org.pinion.common.site.SiteTree;
@@ -32,7 +34,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.names.publisher.store.NameOptions;
 
-/** One walk over a directory that finds unusable redirect rules, broken links, secrets and an empty build. For one thread. */
+/** One walk over a directory that finds unusable rules, broken links, secrets and an empty build. For one thread. */
 final class SiteInspection implements SiteTree {
     /** The walk holds a block for each level. */
     private static final int MAX_DEPTH = 64;
@@ -49,7 +51,6 @@ final class SiteInspection implements SiteTree {
     private final BooleanSupplier hasTime;
     private final List<String> faults = new ArrayList<>();
     private long faultCount;
-    private long entries;
     private boolean hasContent;
     private boolean isComplete = true;
 
@@ -57,9 +58,9 @@ final class SiteInspection implements SiteTree {
      * The result.
      *
      * @param faults the first of {@code faultCount}
-     * @param isComplete false if the directory has more than the {@code entries} that were checked
+     * @param isComplete false if the time ran out
      */
-    record Report(List<String> faults, long faultCount, long entries, boolean isComplete) {}
+    record Report(List<String> faults, long faultCount, boolean isComplete) {}
 
     SiteInspection(BlockSource blocks, Cid root, NameOptions options, BooleanSupplier hasTime) {
         this.blocks = blocks;
@@ -79,22 +80,31 @@ final class SiteInspection implements SiteTree {
                         .check(files, options.site().cleanUrls())
                         .forEach(found -> fault(found.message()));
             }
+            SiteFiles.Entry headers = files.find(List.of(HeaderRules.FILE));
+            if (headers.isFile()) {
+                try (InputStream in = reader.open(headers.cid())) {
+                    HeaderRules.read(in).faults().forEach(this::fault);
+                }
+            }
             walk(files, root, List.of());
             if (isComplete && !hasContent && faultCount == 0) {
                 fault("the folder has no files, or only empty ones; check the build");
             }
         }
-        return new Report(List.copyOf(faults), faultCount, entries, isComplete);
+        return new Report(List.copyOf(faults), faultCount, isComplete);
     }
 
     private void walk(SiteFiles files, Cid directory, List<String> parent) throws IOException {
         DirectoryIterator children = reader.entries(directory);
         for (DirectoryEntry child = children.next(); child != null; child = children.next()) {
-            if (parent.size() >= MAX_DEPTH || !hasTime.getAsBoolean()) {
+            if (parent.size() >= MAX_DEPTH) {
+                fault(String.join("/", parent) + ": folders are checked only " + MAX_DEPTH + " levels deep");
+                return;
+            }
+            if (!hasTime.getAsBoolean()) {
                 isComplete = false;
                 return;
             }
-            entries++;
             List<String> path =
                     Stream.concat(parent.stream(), Stream.of(child.name())).toList();
             if (options.hidden().protects(child.name())) {

@@ -56,7 +56,6 @@ public final class Publication implements Cursor<Publication.Progress> {
     private boolean ready;
     private boolean ended;
     private boolean inspected;
-    private String warning = "";
 
     /**
      * What is published.
@@ -120,19 +119,20 @@ public final class Publication implements Cursor<Publication.Progress> {
             throw new ClusterException(e.code(), request.name + " was not changed: " + e.getMessage(), e);
         }
         if (!ready) {
-            return new Progress(copies, Optional.empty(), warning);
+            return new Progress(copies, Optional.empty(), "");
         }
         // A write that times out may still take effect, so the lease has to keep the pin until it expires.
         ended = true;
         NameVersion version = publisher.switchTo(request.name, quota.attempt(), request.origin, request.options);
         pins.switched(request.name, version);
-        return new Progress(copies, Optional.of(version), (warning + " " + pins.metadataWarning(version)).strip());
+        return new Progress(copies, Optional.of(version), pins.metadataWarning(version));
     }
 
     /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */
     private ReplicationCheck.Copies awaitCopies() {
         PublishAttempt attempt = request.attempt;
         long reportNanos = reported ? checkedNanos + REPORT_INTERVAL.toNanos() : startedNanos;
+        Duration timeout = Duration.between(attempt.started(), attempt.deadline());
         while (true) {
             if (reported) {
                 pause(Math.min(REPORT_INTERVAL.toNanos(), FIRST_POLL.toNanos() + (checkedNanos - startedNanos) / 10));
@@ -140,8 +140,15 @@ public final class Publication implements Cursor<Publication.Progress> {
             ReplicationCheck.Copies copies =
                     replication.of(pins.ensure(publisher.history(request.name), attempt, request.holders));
             if (copies.areEnough() && request.inspects && !inspected) {
-                warning = content.inspect(attempt.cid(), request.options, cancelled::isDone);
+                content.inspect(
+                        attempt.cid(),
+                        request.options,
+                        timeout.minusNanos(executors.nanoTime() - startedNanos),
+                        cancelled::isDone);
                 inspected = true;
+            } else if (request.inspects && !reported) {
+                // The first line of progress commits the response's status.
+                inspected = content.inspectEarly(attempt.cid(), request.options, cancelled::isDone);
             }
             content.requireNotBlocked(request.name, attempt.cid());
             ready = quota.allowsSwitch(copies.areEnough());
@@ -150,7 +157,6 @@ public final class Publication implements Cursor<Publication.Progress> {
             if (cancelled.isDone()) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, INTERRUPTED);
             }
-            Duration timeout = Duration.between(attempt.started(), attempt.deadline());
             if (!ready && checkedNanos - startedNanos >= timeout.toNanos()) {
                 throw new ClusterException(
                         ErrorCode.TIMEOUT,
