@@ -29,12 +29,16 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.adder.Ports.Route;
 import org.pinion.common.Waits;
+import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.model.content.BlockLookup;
+import org.pinion.json.model.content.FoundBlocks;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
@@ -58,13 +62,14 @@ import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.internal.UploadLookups;
 
 /**
  * Adds files: the calling thread reads and hashes, destinations store meanwhile; then every root is pinned with the peers
  * that got the blocks.
  */
-@Component(service = {Adder.class, MergingAdder.class, TargetedAdder.class})
-public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAdder {
+@Component(service = {Adder.class, MergingAdder.class, TargetedAdder.class, UploadLookups.class})
+public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAdder, UploadLookups {
     /** More copies than anybody has peers: the allocator then names all that could hold a pin, best first. */
     private static final int MAX_RANKED = 10_000;
 
@@ -85,6 +90,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
 
     private final Part<SizeRecorder> sizes;
     private final Guards guards;
+    private final UploadLookups lookups;
 
     /** Adds as this peer. */
     @Activate
@@ -99,6 +105,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         node = parts.of(NodeBlocks.class);
         sizes = parts.of(SizeRecorder.class);
         guards = new Guards(parts);
+        lookups = new UploadLookupService(self, parts, guards);
     }
 
     /** Ends dials under way, and who waits for a component. */
@@ -111,6 +118,11 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     @Override
     public Cid add(AddSource source, AddParams params, AddOutput output) throws IOException {
         return add(source, params, output, pin -> await(pinset.call(cluster -> cluster.pin(pin))));
+    }
+
+    @Override
+    public FoundBlocks lookUp(Caller caller, BlockLookup request) {
+        return lookups.lookUp(caller, request);
     }
 
     @Override
@@ -194,7 +206,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
             Session checked = DenylistSession.of(session, guards.denylist());
             Roots builder = params.format().equals("car")
                     ? new CarRoots(params, checked, lines, this::isHere, elsewhere)
-                    : new FileRoots(params, checked, lines);
+                    : new FileRoots(params, checked, lines, elsewhere.blocks());
             List<Cid> roots = builder.of(source);
             direct.set(builder instanceof CarRoots car && car.isDirect());
             rootSizes.putAll(session.sizes(roots));
@@ -214,9 +226,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     }
 
     private static void check(AddParams params) {
-        if (!params.format().isEmpty()
-                && !params.format().equals("unixfs")
-                && !params.format().equals("car")) {
+        if (!List.of("", "unixfs", "car", UploadParams.INCREMENTAL).contains(params.format())) {
             throw Roots.bad("format parameter is invalid: \"" + params.format() + "\"");
         }
         if (params.noCopy()) {
@@ -227,12 +237,16 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
 
     /** Whether the pin goes to every peer, then and later: such pins name no peers. */
     private boolean isEverywhere(PinOptions options) {
+        return minCopies(options) < 0;
+    }
+
+    private int minCopies(PinOptions options) {
         ClusterConfig current = config.now();
         PinOptions complete = current == null
                 ? options
                 : options.withFallbackReplication(
                         current.settings().replicationMin(), current.settings().replicationMax());
-        return complete.replicationMin() < 0;
+        return complete.replicationMin();
     }
 
     private Route route(Pin pin, boolean local) {
@@ -247,7 +261,8 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         }
         Pin anywhere = pin.withOptions(
                 pin.options().toBuilder().replication(1, MAX_RANKED).build());
-        return new Route(allocations, allocations, () -> allocate(anywhere));
+        int min = minCopies(pin.options());
+        return new Route(allocations, allocations, () -> allocate(anywhere), min > 0 ? min : Integer.MAX_VALUE);
     }
 
     private List<PeerId> allocate(Pin pin) {

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -45,9 +45,14 @@ final class Copy {
     /** The stall limit of a push while no other peer is ahead. An RPC call has such a timeout of its own. */
     private static final Duration LAST_PUSH_LIMIT = Duration.ofMinutes(5);
 
+    /** A peer beyond the minimum is left behind once it has caused this much, and half, of the add's time. */
+    private static final Duration MAX_LAG = Duration.ofSeconds(3);
+
     private final PeerId peer;
     private final Destinations destinations;
-    private final Predicate<Copy> isAnotherAhead;
+    private final ToLongFunction<Copy> othersAhead;
+    private final int minCopies;
+    private final long beganNanos;
     private final Map<Kind, Destination> byHash = new HashMap<>();
     private final List<Destination> open = new ArrayList<>();
     private @Nullable Destination push;
@@ -67,6 +72,12 @@ final class Copy {
     /** The part of that time during which another peer was ahead. */
     private long delayedOthersNanos;
 
+    /** How long the add has waited for this peer in all, while the minimum of other peers was ahead. */
+    private long lagNanos;
+
+    private boolean isLeftBehind;
+    private boolean isPushEmpty;
+
     private record Kind(long code, int length) {}
 
     /** A wait that returns false after its timeout. */
@@ -78,12 +89,14 @@ final class Copy {
     /**
      * Sends nothing before the first block.
      *
-     * @param isAnotherAhead whether the add can continue without the given copy
+     * @param othersAhead how many copies other than the given one keep up
      */
-    Copy(PeerId peer, Destinations destinations, Predicate<Copy> isAnotherAhead) {
+    Copy(PeerId peer, Destinations destinations, ToLongFunction<Copy> othersAhead, int minCopies) {
         this.peer = peer;
         this.destinations = destinations;
-        this.isAnotherAhead = isAnotherAhead;
+        this.othersAhead = othersAhead;
+        this.minCopies = minCopies;
+        beganNanos = destinations.nanoTime();
     }
 
     PeerId peer() {
@@ -94,6 +107,24 @@ final class Copy {
     @Nullable
     ClusterException failure() {
         return failure;
+    }
+
+    /** Whether it still takes blocks. */
+    boolean isReceiving() {
+        return !refused && failure == null;
+    }
+
+    boolean isPushed() {
+        return push != null && isReceiving();
+    }
+
+    /** Whether it has failed only by being slow, so that it stays allocated and fetches the rest when it pins. */
+    boolean isLeftBehind() {
+        return isLeftBehind;
+    }
+
+    long lagNanos() {
+        return lagNanos;
     }
 
     /** Whether the peer has taken nearly every block so far or, after {@link #end}, has stored them all. */
@@ -110,6 +141,7 @@ final class Copy {
     /** Sends all blocks up to the next {@link #end} by this stream. */
     void use(Destination pushed) {
         push = pushed;
+        isPushEmpty = true;
         add(pushed);
     }
 
@@ -123,6 +155,7 @@ final class Copy {
         if (refused || failure != null) {
             return false;
         }
+        isPushEmpty = false;
         Destination stream = push != null ? push : streamFor(block.cid());
         refused = !(stream.awaitCapacity(Duration.ZERO) || awaitUnlessStalled(stream::awaitCapacity))
                 || !stream.put(block);
@@ -145,6 +178,12 @@ final class Copy {
 
     /** Ends the streams; blocks that come after {@link #await} begin new ones. */
     void end() {
+        if (push != null && isPushEmpty) {
+            // A holder fails a stream that ends without a block.
+            push.abort();
+            open.remove(push);
+            push = null;
+        }
         if (failure == null && stored == null) {
             stored = CompletableFuture.allOf(open.stream().map(Destination::end).toArray(CompletableFuture<?>[]::new));
         }
@@ -183,7 +222,14 @@ final class Copy {
             if (taken - takenAtProgress >= Destination.PROGRESS_BYTES) {
                 restartClock(taken);
             }
-            boolean isDispensable = isAnotherAhead.test(this);
+            long ahead = othersAhead.applyAsLong(this);
+            boolean isDispensable = ahead > 0;
+            if (ahead >= minCopies
+                    && lagNanos > Math.max(MAX_LAG.toNanos(), (destinations.nanoTime() - beganNanos) / 2)) {
+                isLeftBehind = true;
+                fail(new ClusterException(ErrorCode.TIMEOUT, "the peer is slower than the others"));
+                return false;
+            }
             Duration limit = open.get(0).stallLimit();
             if (isDispensable && delayedOthersNanos > limit.toNanos()) {
                 return drop("kept the other peers waiting for " + limit.toSeconds() + " s");
@@ -195,6 +241,7 @@ final class Copy {
             done = wait.await(CHECK_INTERVAL);
             long waited = destinations.nanoTime() - began;
             waitedNanos += waited;
+            lagNanos += ahead >= minCopies ? waited : 0;
             delayedOthersNanos += isDispensable ? waited : 0;
         }
         return true;
@@ -214,7 +261,7 @@ final class Copy {
         return false;
     }
 
-    private void fail(ClusterException why) {
+    void fail(ClusterException why) {
         failure = why;
         abort();
     }

@@ -14,6 +14,7 @@
 package org.pinion.adder;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends blocks to several peers at once. The slowest sets the pace, but one that stalls the others is dropped. The first
+ * Sends blocks to several peers at once. The slowest that the minimum needs sets the pace, but one that stalls the others is dropped.
+ * The first
  * megabytes are kept until every peer has stored them, so that the next best peer can replace one that is full or
  * unreachable. A peer that fails later is dropped, and its replacement fetches the blocks when it pins. The delivery
  * fails when no peer has every block. For one thread.
@@ -47,6 +50,9 @@ final class Delivery implements BlockSink, AutoCloseable {
 
     /** Less than this goes over the cluster's connection, because a push begins with two round trips. */
     private static final long MIN_PUSH_BYTES = 512 << 10;
+
+    /** All peers of a chain get the same blocks. It is dissolved after that many bytes which only some of them lacked. */
+    private static final long MAX_REDUNDANT_BYTES = 512 << 10;
 
     private static final int MAX_REPLACEMENTS = 16;
 
@@ -71,6 +77,10 @@ final class Delivery implements BlockSink, AutoCloseable {
     /** Whether the kept blocks are withheld until it is known whether there are enough for a push. */
     private boolean withholding;
 
+    private boolean needsPushes;
+    private boolean hasSkipped;
+    private long redundantBytes;
+    private int minCopies = Integer.MAX_VALUE;
     private boolean finished;
     private boolean pushesAhead;
     private @Nullable BestEffortPush ahead;
@@ -96,27 +106,31 @@ final class Delivery implements BlockSink, AutoCloseable {
         return allocations.stream().filter(peer -> !lacking.contains(peer)).toList();
     }
 
+    /** The peers that still take blocks. */
+    List<PeerId> receivers() {
+        return copies.stream().filter(Copy::isReceiving).map(Copy::peer).toList();
+    }
+
     @Override
     public void put(Block block, long cumulativeBytes) {
-        Cid cid = block.cid();
+        put(new NodeWithMeta(block.data(), block.cid(), cumulativeBytes), Set.of());
+    }
+
+    /** Sends a block to the peers that lack it. {@code having} must be empty before {@link #endReplacements}. */
+    void put(NodeWithMeta node, Set<PeerId> having) {
+        Cid cid = node.cid();
         if (Objects.equals(cid, last) || Objects.equals(cid, lastButOne)) {
             return;
         }
         lastButOne = last;
         last = cid;
-        if (route == null) {
-            begin(cid);
-        }
-        NodeWithMeta node = new NodeWithMeta(block.data(), cid, cumulativeBytes);
+        begin(cid);
         lastBlock = node;
         try {
-            if (kept != null && keptBytes > 0 && keptBytes + block.data().length > MAX_KEPT_BYTES) {
-                settle(kept);
-                kept = null;
-                openPushes();
-                openPushAhead();
+            if (kept != null && keptBytes > 0 && keptBytes + node.data().length > MAX_KEPT_BYTES) {
+                stopKeeping(kept);
             }
-            if (ahead != null) {
+            if (ahead != null && having.isEmpty()) {
                 ahead.offer(node);
             }
             if (kept != null) {
@@ -124,32 +138,98 @@ final class Delivery implements BlockSink, AutoCloseable {
                 keptBytes += BlockQueue.weight(node);
                 if (withholding) {
                     if (keptBytes >= MIN_PUSH_BYTES) {
-                        openPushes();
+                        // In a chain, a slow peer would make those behind it look slow too.
+                        openPushes(copies.size() <= minCopies);
                         release(kept);
                     }
                     return;
                 }
             }
-            boolean taken = false;
-            for (Copy copy : copies) {
+            send(node, having);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private void send(NodeWithMeta node, Set<PeerId> having) throws InterruptedException {
+        if (needsPushes && !having.containsAll(receivers())) {
+            needsPushes = false;
+            openPushes(redundantBytes <= MAX_REDUNDANT_BYTES);
+        }
+        boolean toWholeChain = !having.isEmpty()
+                && redundantBytes <= MAX_REDUNDANT_BYTES
+                && copies.stream().anyMatch(copy -> copy.isPushed() && !having.contains(copy.peer()));
+        boolean taken = false;
+        for (Copy copy : copies) {
+            if (!having.contains(copy.peer())) {
                 taken |= copy.put(node);
+            } else if (toWholeChain && copy.isPushed()) {
+                redundantBytes += node.data().length;
+                taken |= copy.put(node);
+            } else {
+                taken |= copy.isReceiving();
             }
-            if (!taken && kept == null) {
-                finish();
-                throw new ClusterException(ErrorCode.INTERNAL, "all destinations ended before the last block");
+        }
+        if (!taken && kept == null) {
+            finish();
+            throw new ClusterException(ErrorCode.INTERNAL, "all destinations ended before the last block");
+        }
+        if (toWholeChain && redundantBytes > MAX_REDUNDANT_BYTES) {
+            awaitCopies();
+            needsPushes = true;
+        }
+    }
+
+    private void awaitCopies() throws InterruptedException {
+        copies.forEach(Copy::end);
+        for (Copy copy : copies) {
+            copy.await();
+        }
+    }
+
+    /** Settles who the receivers are, because one that came later would lack the blocks that were skipped. */
+    void endReplacements() {
+        hasSkipped = true;
+        try {
+            if (kept != null) {
+                stopKeeping(kept);
             }
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
     }
 
-    private void begin(Cid first) {
+    private void stopKeeping(List<NodeWithMeta> blocks) throws InterruptedException {
+        settle(blocks);
+        kept = null;
+        copies.sort(Comparator.comparingLong(Copy::lagNanos));
+        needsPushes = true;
+        openPushAhead();
+    }
+
+    /** Repeats a block, so that the streams do not time out while blocks are skipped. */
+    void keepAlive() {
+        try {
+            if (hasSkipped && lastBlock != null) {
+                send(lastBlock, Set.of());
+            }
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    /** Chooses the peers, unless that has been done. */
+    void begin(Cid first) {
+        if (route != null) {
+            return;
+        }
         Ports.Route known = router.apply(first);
         if (known.targets().isEmpty()) {
             throw new ClusterException(
                     ErrorCode.NOT_ENOUGH_PEERS, "no peer is allocated for blocks: none has a valid ping metric");
         }
         route = known;
+        minCopies = known.minCopies();
         allocations.addAll(known.allocations());
         used.addAll(known.allocations());
         for (PeerId target : known.targets()) {
@@ -161,14 +241,19 @@ final class Delivery implements BlockSink, AutoCloseable {
 
     private Copy newCopy(PeerId peer) {
         return new Copy(
-                peer, destinations, slow -> copies.stream().anyMatch(other -> other != slow && other.keepsUp()));
+                peer,
+                destinations,
+                slow -> copies.stream()
+                        .filter(other -> other != slow && other.keepsUp())
+                        .count(),
+                minCopies);
     }
 
     /** The peers that accept no push get their streams with the next block. */
-    private void openPushes() throws InterruptedException {
+    private void openPushes(boolean chained) throws InterruptedException {
         List<Copy> left = copies.stream().filter(copy -> copy.failure() == null).toList();
         Map<PeerId, Destination> pushes = new HashMap<>(
-                destinations.openPushes(left.stream().map(Copy::peer).toList()));
+                destinations.openPushes(left.stream().map(Copy::peer).toList(), chained));
         for (Copy copy : left) {
             Destination push = pushes.remove(copy.peer());
             if (push != null) {
@@ -204,7 +289,9 @@ final class Delivery implements BlockSink, AutoCloseable {
         for (int i = 0; i < copies.size(); i++) {
             Copy copy = copies.get(i);
             copy.await();
-            if (copy.failure() != null) {
+            if (copy.isLeftBehind()) {
+                lacking.add(copy.peer());
+            } else if (copy.failure() != null) {
                 copies.set(i, replaced(copy, blocks));
             }
         }
@@ -265,7 +352,10 @@ final class Delivery implements BlockSink, AutoCloseable {
      * for a while after a peer has died.
      */
     private @Nullable PeerId nextResponsive() {
-        NodeWithMeta probe = Objects.requireNonNull(lastBlock);
+        NodeWithMeta probe = lastBlock;
+        if (probe == null) {
+            return null;
+        }
         for (PeerId next = nextBest(); next != null; next = nextBest()) {
             Copy copy = newCopy(next);
             try {
@@ -293,6 +383,11 @@ final class Delivery implements BlockSink, AutoCloseable {
      * @throws ClusterException if none has
      */
     void finish() {
+        finish(peers -> Map.of());
+    }
+
+    /** {@code confirm} gets the peers that have stored what they were sent, and returns those that cannot keep what was skipped. */
+    void finish(Function<List<PeerId>, Map<PeerId, ClusterException>> confirm) {
         finished = true;
         try {
             if (kept != null) {
@@ -300,20 +395,21 @@ final class Delivery implements BlockSink, AutoCloseable {
                 tell();
                 return;
             }
-            copies.forEach(Copy::end);
-            if (ahead != null) {
-                ahead.end(Objects.requireNonNull(lastBlock));
+            if (ahead != null && lastBlock != null) {
+                ahead.end(lastBlock);
             }
-            for (Copy copy : copies) {
-                copy.await();
-            }
+            awaitCopies();
         } catch (InterruptedException e) {
             finished = false;
             throw interrupted(e);
         }
+        Map<PeerId, ClusterException> unconfirmed = confirm.apply(receivers());
         for (Copy copy : copies) {
+            Optional.ofNullable(unconfirmed.get(copy.peer())).ifPresent(copy::fail);
             ClusterException why = copy.failure();
-            if (why != null) {
+            if (copy.isLeftBehind()) {
+                lacking.add(copy.peer());
+            } else if (why != null) {
                 failed(copy.peer(), why);
             }
         }
@@ -343,7 +439,7 @@ final class Delivery implements BlockSink, AutoCloseable {
                                     : ": ")
                             + String.join("; ", reasons));
         }
-        if (allocations.stream().anyMatch(lacking::contains)) {
+        if (!failures.isEmpty() && allocations.stream().anyMatch(lacking::contains)) {
             LOG.warn(
                     "an add has {} of {} copies; the other peers fetch the blocks when they pin: {}",
                     holders().size(),

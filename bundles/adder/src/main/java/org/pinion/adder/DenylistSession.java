@@ -15,6 +15,7 @@ package org.pinion.adder;
 
 import java.io.IOException;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.denylist.Denylist;
 
 /** Fails an add at its first blocked block, before any peer gets that block. For one thread. */
@@ -35,5 +36,11 @@ final class DenylistSession extends ForwardingSession {
     public void put(Block block, long cumulativeBytes) throws IOException {
         denylist.check(block.cid());
         super.put(block, cumulativeBytes);
+    }
+
+    @Override
+    public void reuse(Cid cid, int bytes) {
+        denylist.check(cid);
+        super.reuse(cid, bytes);
     }
 }

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -38,6 +39,8 @@ import org.pinion.spi.replication.PushStream;
 import org.pinion.spi.replication.PushTicket;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
+import org.pinion.toolkit.internal.BlockLeaseProtocol;
+import org.pinion.toolkit.query.Queries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +62,7 @@ final class Destinations implements AutoCloseable {
     private final Part<IpfsBlocks> blocks;
     private final Part<RpcClient> rpc;
     private final Part<BlockPush> push;
+    private final Queries queries;
     private final Executors executors;
     private final Workers dialers;
     private final Workers waiters;
@@ -72,6 +76,7 @@ final class Destinations implements AutoCloseable {
         blocks = parts.of(IpfsBlocks.class);
         rpc = parts.of(RpcClient.class);
         push = parts.of(BlockPush.class);
+        queries = new Queries(parts);
         dialers = executors.workers("adder", DIAL_THREADS, WAITING_DIALS);
         waiters = executors.workers("adder.results", RESULT_THREADS, WAITING_RESULTS);
     }
@@ -79,6 +84,16 @@ final class Destinations implements AutoCloseable {
     /** A monotonic clock. */
     long nanoTime() {
         return executors.nanoTime();
+    }
+
+    boolean isSelf(PeerId peer) {
+        return peer.equals(self);
+    }
+
+    /** New leases for one add. */
+    RemoteLeases leases(Duration timeout) {
+        return new RemoteLeases(
+                queries, new BlockLeaseProtocol.Terms(UUID.randomUUID().toString(), "", Long.MAX_VALUE), timeout);
     }
 
     /** Opens a stream to this peer's IPFS node, or to another peer over the cluster's connection. Never blocks. */
@@ -95,15 +110,20 @@ final class Destinations implements AutoCloseable {
         return !peer.equals(self) && !withoutPush.containsKey(peer) && push.now() != null;
     }
 
-    /** Opens a chain of pushes to those of the peers that accept one; blocks for a few seconds at most. */
-    Map<PeerId, Destination> openPushes(List<PeerId> peers) throws InterruptedException {
+    /** Opens pushes to those of the peers that accept one, as a chain or each by itself; blocks for a few seconds a peer at most. */
+    Map<PeerId, Destination> openPushes(List<PeerId> peers, boolean chained) throws InterruptedException {
         BlockPush node = push.now();
         RpcClient client = rpc.now();
         if (node == null || client == null) {
             return Map.of();
         }
         Map<PeerId, PushTicket> tickets = requestTickets(client, peers, node.nodeId());
-        Map<PushTicket, PushStream> streams = new HashMap<>(node.open(List.copyOf(tickets.values())));
+        Map<PushTicket, PushStream> streams = new HashMap<>();
+        if (chained) {
+            streams.putAll(node.open(List.copyOf(tickets.values())));
+        } else {
+            tickets.values().forEach(ticket -> streams.putAll(node.open(List.of(ticket))));
+        }
         Map<PeerId, Destination> opened = new HashMap<>();
         tickets.forEach((peer, ticket) -> {
             PushStream stream = streams.remove(ticket);
@@ -124,7 +144,7 @@ final class Destinations implements AutoCloseable {
     CompletableFuture<Collection<Destination>> openPushesLater(List<PeerId> peers) {
         return dialers.<Collection<Destination>>call("too many adds at once", () -> {
                     try {
-                        return openPushes(peers).values();
+                        return openPushes(peers, true).values();
                     } catch (InterruptedException stopped) {
                         Thread.currentThread().interrupt();
                         return List.of();

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.dag.DagRoot;
 import org.pinion.ipld.dag.unixfs.DirectoryTree;
 import org.pinion.ipld.dag.unixfs.FileAttributes;
@@ -35,6 +36,8 @@ import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.AddSource.Entry;
 import org.pinion.spi.adder.AddSource.Kind;
 import org.pinion.spi.adder.FullFolders;
+import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.spi.part.Part;
 
 /**
  * Files, links and folders as UnixFS. Every entry at the top is a root of its own, unless all are wrapped into one folder.
@@ -48,6 +51,7 @@ final class FileRoots implements Roots {
     private final ImportOptions options;
     private final Session session;
     private final AddOutput output;
+    private final @Nullable UploadedFiles uploaded;
     private final List<Cid> roots = new ArrayList<>();
     /** Folders at the top by name, also finished ones: a part that comes late still finds its folder. */
     private final Map<String, DirectoryTree> folders = new HashMap<>();
@@ -59,11 +63,12 @@ final class FileRoots implements Roots {
     private boolean treeBegun;
     private long treeBytes;
 
-    FileRoots(AddParams params, Session session, AddOutput output) {
+    FileRoots(AddParams params, Session session, AddOutput output, Part<IpfsBlocks> network) {
         this.params = params;
         this.session = session;
         this.output = output;
-        options = Roots.options(params);
+        options = UploadParams.importOptions(params);
+        uploaded = params.format().equals(UploadParams.INCREMENTAL) ? new UploadedFiles(session, network) : null;
     }
 
     @Override
@@ -161,9 +166,16 @@ final class FileRoots implements Roots {
     }
 
     private void root(Cid cid) throws IOException {
+        completeFiles();
         roots.add(cid);
         session.root(cid);
         treeBegun = false;
+    }
+
+    private void completeFiles() throws IOException {
+        if (uploaded != null) {
+            uploaded.complete();
+        }
     }
 
     private FileAttributes attributes(Entry entry) {
@@ -174,6 +186,9 @@ final class FileRoots implements Roots {
         if (entry.kind() == Kind.LINK) {
             String target = new String(entry.content().readAllBytes(), StandardCharsets.UTF_8);
             return FileImporter.addSymlink(target, attributes(entry), options, session);
+        }
+        if (uploaded != null) {
+            return uploaded.read(entry.content());
         }
         if (!params.progress()) {
             return FileImporter.addFile(entry.content(), attributes(entry), options, session);
@@ -193,6 +208,7 @@ final class FileRoots implements Roots {
     }
 
     private void make(String folder, DirectoryTree tree) throws IOException {
+        completeFiles();
         DagRoot root = tree.build(session, (path, directory) -> added(join(folder, path), directory));
         Cid before = finished.put(folder, root.cid());
         if (before != null) {

@@ -15,6 +15,7 @@ package org.pinion.adder;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -30,6 +31,16 @@ abstract class ForwardingSession implements Session {
     @Override
     public void put(Block block, long cumulativeBytes) throws IOException {
         session.put(block, cumulativeBytes);
+    }
+
+    @Override
+    public List<Optional<RemoteLeases.Location>> locate(List<Cid> blocks) {
+        return session.locate(blocks);
+    }
+
+    @Override
+    public void reuse(Cid cid, int bytes) {
+        session.reuse(cid, bytes);
     }
 
     @Override

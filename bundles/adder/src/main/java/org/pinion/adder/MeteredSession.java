@@ -43,14 +43,24 @@ final class MeteredSession extends ForwardingSession {
 
     @Override
     public void put(Block block, long cumulativeBytes) throws IOException {
+        count(block.cid(), block.data().length);
+        super.put(block, cumulativeBytes);
+    }
+
+    @Override
+    public void reuse(Cid cid, int blockBytes) {
+        count(cid, blockBytes);
+        super.reuse(cid, blockBytes);
+    }
+
+    private void count(Cid cid, int blockBytes) {
         boolean full = seen.isFull();
         exact &= !full;
-        if (full ? !seen.contains(block.cid()) : seen.add(block.cid())) {
-            bytes += block.data().length;
+        if (full ? !seen.contains(cid) : seen.add(cid)) {
+            bytes += blockBytes;
             limit.check("the added content", bytes);
-            received.accept(block.data().length);
+            received.accept(blockBytes);
         }
-        super.put(block, cumulativeBytes);
     }
 
     @Override

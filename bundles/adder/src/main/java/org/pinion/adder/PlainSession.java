@@ -14,6 +14,8 @@
 package org.pinion.adder;
 
 import java.util.List;
+import java.util.Optional;
+import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -27,16 +29,24 @@ final class PlainSession implements Session {
     private final Ports ports;
     private final PinOptions options;
     private final boolean pins;
-    private final Delivery delivery;
+    private final IncrementalDelivery delivery;
 
     PlainSession(Ports ports, PinOptions options, AddParams params) {
         this.ports = ports;
         this.options = options;
         pins = !params.noPin();
-        delivery = new Delivery(ports.router(), ports.destinations()); // The root of a CAR file can be anywhere in it.
+        Delivery all = new Delivery(ports.router(), ports.destinations());
+        // The root of a CAR file can be anywhere in it.
         if (pins && params.local() && !params.format().equals("car")) {
-            delivery.pushAhead();
+            all.pushAhead();
         }
+        delivery = new IncrementalDelivery(
+                all, ports.destinations(), params.format().equals(UploadParams.INCREMENTAL));
+    }
+
+    @Override
+    public List<Optional<RemoteLeases.Location>> locate(List<Cid> blocks) {
+        return delivery.locate(blocks);
     }
 
     @Override
@@ -62,7 +72,9 @@ final class PlainSession implements Session {
     }
 
     @Override
-    public void root(Cid cid) {}
+    public void root(Cid cid) {
+        delivery.root(cid);
+    }
 
     @Override
     public void finish(List<Cid> roots) {

@@ -15,13 +15,9 @@ package org.pinion.adder;
 
 import java.io.IOException;
 import java.util.List;
-import org.pinion.ipld.dag.unixfs.ImportOptions;
-import org.pinion.ipld.dag.unixfs.Layout;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 
 /** Turns what a source has into blocks, and tells the roots that are to be pinned. */
@@ -29,32 +25,6 @@ import org.pinion.spi.adder.AddSource;
 interface Roots {
     /** The roots in the order they were made. */
     List<Cid> of(AddSource source) throws IOException;
-
-    /** What the parameters say about files, checked. */
-    static ImportOptions options(AddParams params) {
-        Layout layout = switch (params.layout()) {
-            case "", "balanced" -> Layout.BALANCED;
-            case "trickle" -> Layout.TRICKLE;
-            default -> throw bad("layout parameter is invalid");
-        };
-        long hash = Hashes.code(params.hash()).orElseThrow(() -> bad("hash function name not known"));
-        if (!Hashes.isAccepted(hash)) {
-            throw bad("potentially insecure hash functions not allowed: " + params.hash());
-        }
-        try {
-            return ImportOptions.DEFAULT
-                    .withChunker(params.chunker())
-                    .withRawLeaves(params.rawLeaves())
-                    .withCids(params.cidVersion(), params.hash())
-                    .withLayout(layout)
-                    .withInlineLimitBytes(params.inlineLimitBytes())
-                    .withMaxLinks(params.maxFileLinks())
-                    .withHamtThresholdBytes(params.hamtThresholdBytes())
-                    .withDirectories(params.directories());
-        } catch (IllegalArgumentException e) {
-            throw new ClusterException(ErrorCode.BAD_REQUEST, String.valueOf(e.getMessage()), e);
-        }
-    }
 
     /** An error of the caller. */
     static ClusterException bad(String text) {

@@ -15,6 +15,7 @@ package org.pinion.adder;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.multiformats.Cid;
@@ -25,6 +26,14 @@ interface Session extends BlockSink, AutoCloseable {
     /** Also given blocks whose CID holds their bytes, when they come from an archive. */
     @Override
     void put(Block block, long cumulativeBytes) throws IOException;
+
+    /** Looks up the first of some blocks, at least one. Those that every holder has are protected there; the others are empty. */
+    default List<Optional<RemoteLeases.Location>> locate(List<Cid> blocks) {
+        throw Roots.bad("sharded content cannot be uploaded incrementally; use format=unixfs");
+    }
+
+    /** Counts a block that {@link #locate} has found, instead of {@link #put}. */
+    default void reuse(Cid cid, int bytes) {}
 
     /** Peers that get the blocks that come now; empty before the first one. */
     List<PeerId> allocations();

@@ -25,11 +25,11 @@ final class Shard implements AutoCloseable {
     /** Bounds memory; the reference goes on, but only shards of very many tiny blocks get there. */
     static final int MAX_LINKS = 1_000_000;
 
-    private final Delivery delivery;
+    private final IncrementalDelivery delivery;
     private final LinkList links = new LinkList();
     private long bytes;
 
-    Shard(Delivery delivery) {
+    Shard(IncrementalDelivery delivery) {
         this.delivery = delivery;
     }
 

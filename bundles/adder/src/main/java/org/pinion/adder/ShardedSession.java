@@ -98,7 +98,8 @@ final class ShardedSession implements Session {
             throw Roots.bad("content has more than " + LinkDag.MAX_LINKS + " shards of "
                     + Long.toUnsignedString(options.shardSize()) + " bytes; choose a larger shard-size");
         }
-        Shard shard = new Shard(new Delivery(ports.router(), ports.destinations()));
+        Shard shard = new Shard(new IncrementalDelivery(
+                new Delivery(ports.router(), ports.destinations()), ports.destinations(), false));
         current = shard;
         return shard;
     }

@@ -36,6 +36,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.replication.PushStream;
@@ -229,5 +230,22 @@ class DeliveryTest {
         assertThatThrownBy(() -> addLocally(push, broken)).isInstanceOf(IOException.class);
 
         assertThat(push.outcome).isCompletedWithValue("aborted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 20})
+    void aSlowHolderBeyondTheMinimumIsLeftBehindButStaysAllocated(int afterBlocks) throws Exception {
+        PeerId spare = PeerId.of(PrivateKey.generate(KeyType.ED25519));
+        cluster.store(spare);
+        cluster.ranking = List.of(cluster.self, cluster.other, spare);
+        pause(cluster.other, afterBlocks);
+        cluster.clockStepNanos = TimeUnit.SECONDS.toNanos(5);
+        Params params = new Params();
+        params.pin = PinOptions.builder().replication(1, 2).build();
+
+        cluster.adder.add(new Source().file("f", Source.content("slow", LARGE_BYTES)), params.get(), lines::add);
+
+        assertThat(lines.get(0).allocations()).containsExactly(cluster.self);
+        assertThat(cluster.pins.get(0).allocations()).containsExactly(cluster.self, cluster.other);
     }
 }

@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.pinion.client.http.TextUpload;
+import org.pinion.client.upload.MultipartBody;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.records.ImportedRecords;
@@ -508,14 +509,15 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /**
-     * Adds files and folders: sent while the output is read, in constant memory.
+     * Adds files and folders: sent while the output is read. Of a {@link org.pinion.client.add.FileTree} of 4 MiB or more, only the blocks
+     * that the cluster lacks are sent, and a broken upload is retried.
      *
      * @param source read on a thread of {@code sender}
      * @param output called on the caller's thread
      * @throws IOException if the source or the output fails
      */
     public void add(AddSource source, AddParams params, Executor sender, AddOutput output) throws IOException {
-        http.add("/add?" + Queries.of(params), source, sender, output);
+        http.add("/add?" + Queries.of(params), source, params, sender, output, PinRecords::added);
     }
 
     /**
@@ -525,7 +527,14 @@ public final class ClusterClient extends ClusterTopics
      */
     public void upload(String target, AddSource source, Executor sender, AddOutput output) throws IOException {
         checkRequestLine("POST", target);
-        http.add(target, source, sender, output);
+        http.add(target, MultipartBody.of(source), sender, output, PinRecords::added);
+    }
+
+    /** As {@link #upload(String, AddSource, Executor, AddOutput)}, to an endpoint that builds blocks by {@code params} and accepts {@code format=incremental}. */
+    public void upload(String target, AddSource source, AddParams params, Executor sender, AddOutput output)
+            throws IOException {
+        checkRequestLine("POST", target);
+        http.add(target, source, params, sender, output, PinRecords::added);
     }
 
     /**

@@ -16,13 +16,17 @@ package org.pinion.client;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.pinion.client.http.StreamedBody;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.Documents;
+import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.flow.Cursor;
 
@@ -131,9 +135,23 @@ final class DocumentRequest {
     }
 
     /** Uploads files, and returns the last line of the response. */
-    <T extends Record & Document> T upload(AddSource files, Executor sender, Class<T> row) throws IOException {
+    <T extends Record & Document> T upload(AddSource files, AddParams params, Executor sender, Class<T> row)
+            throws IOException {
+        List<T> results = new ArrayList<>();
+        ResumableUpload.run(
+                http,
+                files,
+                params,
+                (changed, body, lines) -> results.add(attempt(changed, body, sender, row)),
+                line -> {});
+        return results.get(0);
+    }
+
+    private <T extends Record & Document> T attempt(
+            UnaryOperator<String> changed, StreamedBody body, Executor sender, Class<T> row) throws IOException {
         try {
-            Cursor<T> rows = exchange(target -> http.upload(target, new Upload(files), sender, in -> in.document(row)));
+            Cursor<T> rows =
+                    exchange(target -> http.upload(changed.apply(target), body, sender, in -> in.document(row)));
             return outcome(rows, any -> true, any -> {});
         } catch (UncheckedIOException e) {
             throw e.getCause();

@@ -40,6 +40,7 @@ import org.pinion.common.http.wire.HttpConnection;
 import org.pinion.common.http.wire.Link;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.StreamEnd;
@@ -139,6 +140,14 @@ final class HttpTransport implements AutoCloseable {
         return send("GET", target, head, Body.NONE);
     }
 
+    String endpoints() {
+        return settings.endpoints().toString();
+    }
+
+    boolean isClosed() {
+        return connections.isClosed();
+    }
+
     boolean hasTimeout() {
         return !settings.timeout().isZero();
     }
@@ -194,18 +203,31 @@ final class HttpTransport implements AutoCloseable {
         }
     }
 
-    void add(String target, AddSource source, Executor sender, AddOutput output) throws IOException {
-        add(target, source, sender, output, PinRecords::added);
-    }
-
+    /** {@code params} are those with which the peer builds the blocks for this target. */
     void add(
             String target,
             AddSource source,
+            AddParams params,
             Executor sender,
             AddOutput output,
             DocumentCursor.Reader<AddOutput.Added> reader)
             throws IOException {
-        try (DocumentCursor<AddOutput.Added> rows = upload(target, new Upload(source), sender, reader)) {
+        ResumableUpload.run(
+                this,
+                source,
+                params,
+                (changed, body, lines) -> add(changed.apply(target), body, sender, lines, reader),
+                output);
+    }
+
+    void add(
+            String target,
+            StreamedBody body,
+            Executor sender,
+            AddOutput output,
+            DocumentCursor.Reader<AddOutput.Added> reader)
+            throws IOException {
+        try (DocumentCursor<AddOutput.Added> rows = upload(target, body, sender, reader)) {
             AddOutput.Added last = null;
             for (AddOutput.Added row = rows.next(); row != null; row = rows.next()) {
                 last = row.cid() == null ? last : row;

@@ -79,6 +79,7 @@ public final class PinEditCalls {
         http.add(
                 "/add?" + Queries.of(params) + "&report=true",
                 source,
+                params,
                 sender,
                 output,
                 in -> PinRecords.added(in, readingReplaced(in, replaced)));
@@ -89,7 +90,13 @@ public final class PinEditCalls {
     public void addMerging(AddSource source, AddParams params, PinMerge merge, Executor sender, AddOutput output)
             throws IOException {
         requireMerge();
-        http.add("/add?" + query(Queries.of(params), merge) + "&merge=true", source, sender, output);
+        http.add(
+                "/add?" + query(Queries.of(params), merge) + "&merge=true",
+                source,
+                params,
+                sender,
+                output,
+                PinRecords::added);
     }
 
     private void requireMerge() {

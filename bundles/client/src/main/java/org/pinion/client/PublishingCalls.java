@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyFormat;
 import org.pinion.json.model.CommandResult;
@@ -28,6 +29,7 @@ import org.pinion.json.model.names.NameKeyFile;
 import org.pinion.json.model.names.NameUpload;
 import org.pinion.json.model.names.NameVersion;
 import org.pinion.json.model.names.PublishProgress;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddSource;
 
 /**
@@ -64,7 +66,8 @@ public final class PublishingCalls {
      * @throws IOException if the files cannot be read
      */
     public NameUpload upload(String name, AddSource files, PublishOptions options, Executor sender) throws IOException {
-        return content(name, options).upload(files, sender, NameUpload.class);
+        return content(name, options)
+                .upload(files, UploadParams.ofVersion(PinOptions.NONE, "unixfs", false), sender, NameUpload.class);
     }
 
     /** As {@link #upload}, for one file that is a CAR archive. */
@@ -73,7 +76,7 @@ public final class PublishingCalls {
         return content(name, options)
                 .with("car", true)
                 .requiringSupportOf(List.of("car"))
-                .upload(archive, sender, NameUpload.class);
+                .upload(archive, UploadParams.ofVersion(PinOptions.NONE, "car", false), sender, NameUpload.class);
     }
 
     /** Pins content, and returns when it has its copies and the name points to it. */

@@ -14,6 +14,7 @@
 package org.pinion.client.add;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.pinion.client.command.Invocation;
 import org.pinion.client.command.Option;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
@@ -54,6 +55,17 @@ public final class AddFlags {
                 Option.text("", "Kubo import profile, such as unixfs-v1-2025; other options override it", "profile"));
     }
 
+    /** What is kept beside the content, as with {@code ipfs add}. */
+    public static List<Option> metadata() {
+        return List.of(
+                Option.flag("keep empty directories, which is the default; =false omits them", "empty-dirs", "E"),
+                Option.flag("store the permissions of each entry", "preserve-mode"),
+                Option.flag("store the modification time of each entry", "preserve-mtime"),
+                Option.text("", "store these permissions for all entries, such as 0644", "mode"),
+                Option.text("", "store this modification time for all entries, in Unix seconds", "mtime"),
+                Option.text("", "the nanoseconds of --mtime", "mtime-nsecs"));
+    }
+
     /** How it is split over the peers. */
     public static List<Option> shards() {
         return List.of(
@@ -73,12 +85,16 @@ public final class AddFlags {
         String hash = call.given("hash") ? call.option("hash") : profile.hash();
         int given = call.given("cid-version") ? call.number("cid-version") : profile.cidVersion();
         int version = hash.equals("sha2-256") ? given : 1;
+        AddAttributes attributes = attributes(call);
+        if (!attributes.isEmpty() && call.flag("raw-leaves")) {
+            throw call.unusable("raw-leaves", "a raw leaf has no place for a mode or a modification time");
+        }
         return new AddParams(
                 pin.shardSize(call.number("shard-size")).build(),
                 call.option("format"),
                 call.option("layout"),
                 call.given("chunker") ? call.option("chunker") : profile.chunker(),
-                call.flag("raw-leaves") || version > 0 || noCopy,
+                call.flag("raw-leaves") || (version > 0 && attributes.isEmpty()) || noCopy,
                 version,
                 hash,
                 call.flag("wrap-with-directory") || several,
@@ -92,8 +108,20 @@ public final class AddFlags {
                 profile.maxLinks(),
                 profile.hamtThresholdBytes(),
                 profile.directories(),
-                true,
-                AddAttributes.NONE);
+                !call.given("empty-dirs") || call.flag("empty-dirs"),
+                attributes);
+    }
+
+    private static AddAttributes attributes(Invocation call) {
+        UnaryOperator<String> given = name -> call.given(name) ? call.option(name) : "";
+        try {
+            return new AddAttributes(
+                    call.flag("preserve-mode"),
+                    call.flag("preserve-mtime"),
+                    AddAttributes.parse(given.apply("mode"), given.apply("mtime"), given.apply("mtime-nsecs")));
+        } catch (IllegalArgumentException e) {
+            throw call.unusable(String.valueOf(e.getMessage()).startsWith("mode") ? "mode" : "mtime", e.getMessage());
+        }
     }
 
     private static ImportOptions profile(Invocation call) {

@@ -13,44 +13,27 @@
  */
 package org.pinion.client.add;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pinion.common.InputFiles;
 import org.pinion.spi.adder.AddSource;
 
 /**
- * Files and folders of this machine as a source: opened one by one, read as they are added. A folder comes before what is
- * in it, entries by name. Links are not followed. A name that is not UTF-8 is refused: as text it could be the same as
- * another one. For one thread.
+ * Files and folders of this machine as a source, in the order of a {@link FileWalk}. They can be read again, so the client sends only the
+ * blocks that the cluster lacks, and retries a broken upload. For one thread.
  */
 public final class FileTree implements AddSource, AutoCloseable {
-    private record Item(String path, Path file, boolean named) {}
-
-    private final Deque<Item> left = new ArrayDeque<>();
-    private final Predicate<String> selects;
-    private final boolean pipes;
+    private final List<Path> files;
+    private final FileSelection selection;
+    private final UploadOptions options;
+    private @Nullable FileWalk walk;
     private InputStream open = InputStream.nullInputStream();
 
     /**
-     * A source of these files and folders.
+     * A source of these files and folders, whose links are not followed.
      *
      * @param hidden whether names with a dot in front are taken from folders
      * @param pipes whether a pipe or device among {@code files} is read; within folders they are errors always
@@ -62,42 +45,22 @@ public final class FileTree implements AddSource, AutoCloseable {
 
     /** A source that takes from folders only the entries whose names {@code selects} accepts. */
     public FileTree(List<Path> files, Predicate<String> selects, boolean pipes) throws IOException {
-        this.selects = selects;
-        this.pipes = pipes;
+        this(files, new FileSelection(selects, pipes), UploadOptions.DEFAULT);
+    }
+
+    /** A source with every choice. */
+    public FileTree(List<Path> files, FileSelection selection, UploadOptions options) throws IOException {
         for (Path file : files) {
-            left.add(new Item(name(file), file, true));
+            name(file);
         }
+        this.files = List.copyOf(files);
+        this.selection = selection;
+        this.options = options;
     }
 
     /** The name under which a path is added: its last part, of the real path where that is {@code .} or {@code ..}. */
     public static String name(Path file) throws IOException {
-        Path clean = file.normalize();
-        boolean special = clean.toString().isEmpty() || clean.endsWith("..");
-        return nameOf(special ? file.toRealPath() : clean);
-    }
-
-    private static String nameOf(Path file) throws IOException {
-        Path last = file.getFileName();
-        String text = String.valueOf(last);
-        if (last != null && !isExact(last, text)) {
-            throw new IOException(exact(file) + ": the name is not UTF-8; give the file another one");
-        }
-        return text;
-    }
-
-    /** Whether a text stands for a path: bytes that are not UTF-8 become U+FFFD, which also is a letter of its own. */
-    private static boolean isExact(Path path, String text) {
-        try {
-            return text.indexOf('\ufffd') < 0 || Path.of(text).equals(path);
-        } catch (InvalidPathException e) {
-            return false; // the process's locale has no such letter
-        }
-    }
-
-    /** The path with the last name's bytes outside ASCII as {@code %E9}. */
-    private static String exact(Path file) {
-        String bytes = file.toUri().getRawPath().replaceFirst("/$", "").replaceFirst(".*/", "");
-        return file.getParent() == null ? bytes : file.getParent() + "/" + bytes;
+        return FileWalk.name(file);
     }
 
     /** Accepts all names, or only those without a leading dot. */
@@ -110,55 +73,38 @@ public final class FileTree implements AddSource, AutoCloseable {
         return String.valueOf(file.getFileName()).startsWith(".");
     }
 
+    /** The paths that were named. */
+    public List<Path> files() {
+        return files;
+    }
+
+    /** How they are uploaded. */
+    public UploadOptions options() {
+        return options;
+    }
+
+    /** A new walk from the first entry, which does not affect {@link #next}. */
+    public FileWalk walk() {
+        return new FileWalk(files, selection, leftOut -> {});
+    }
+
+    /** Whether {@link #next} has not been called. */
+    public boolean isUnread() {
+        return walk == null;
+    }
+
     @Override
     public @Nullable Entry next() throws IOException {
         open.close();
-        Item item = left.pollFirst();
-        return item == null ? null : entry(item);
-    }
-
-    private Entry entry(Item item) throws IOException {
-        Path file = item.file;
-        Optional<String> absolute = Optional.of(file.toAbsolutePath().toString());
-        try {
-            BasicFileAttributes type = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-            if (type.isSymbolicLink()) {
-                Path target = Files.readSymbolicLink(file);
-                if (!isExact(target, target.toString())) {
-                    throw new IOException(file + ": the link's target is not UTF-8");
-                }
-                byte[] text = target.toString().getBytes(StandardCharsets.UTF_8);
-                return new Entry(item.path, Kind.LINK, new ByteArrayInputStream(text), absolute);
-            }
-            if (type.isDirectory()) {
-                push(item.path, file);
-                return new Entry(item.path, Kind.FOLDER, InputStream.nullInputStream(), absolute);
-            }
-            boolean meant = item.named && pipes;
-            if (!meant && !type.isRegularFile()) {
-                // opening a pipe would wait for somebody who writes into it
-                throw new IOException(file + " is no file, folder or link; leave it out");
-            }
-            open = InputFiles.open(file);
-            return new Entry(item.path, Kind.FILE, open, absolute);
-        } catch (NoSuchFileException e) {
-            throw new IOException(file + ": no such file or directory", e);
-        } catch (AccessDeniedException e) {
-            throw new IOException(file + ": permission denied", e);
+        if (walk == null) {
+            walk = walk();
         }
-    }
-
-    private void push(String path, Path folder) throws IOException {
-        List<Path> children = new ArrayList<>();
-        try (Stream<Path> all = Files.list(folder)) {
-            all.filter(child -> selects.test(String.valueOf(child.getFileName())))
-                    .forEach(children::add);
+        LocalFile file = walk.next();
+        if (file == null) {
+            return null;
         }
-        children.sort(Comparator.comparing((Path child) -> String.valueOf(child.getFileName()))
-                .reversed());
-        for (Path child : children) {
-            left.addFirst(new Item(path + "/" + nameOf(child), child, false));
-        }
+        open = file.open(options.listener()::sent);
+        return file.entry(open);
     }
 
     @Override

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -118,5 +119,17 @@ class FileTreeTest {
     void aFileThatIsGoneIsToldByItsPath() {
         Path none = folder.resolve("none");
         assertThatThrownBy(() -> read(List.of(none), false, true)).hasMessage(none + ": no such file or directory");
+    }
+
+    @Test
+    void aFileThatChangesWhileItIsReadIsAnError(@TempDir Path other) throws IOException {
+        Path file = Files.writeString(other.resolve("log"), "first");
+        try (FileTree tree = new FileTree(List.of(file), false, false)) {
+            InputStream content = tree.next().content();
+            assertThat(content.read()).isEqualTo('f');
+            Files.writeString(file, "second");
+
+            assertThatThrownBy(content::readAllBytes).hasMessageStartingWith(file + " changed while it was being read");
+        }
     }
 }

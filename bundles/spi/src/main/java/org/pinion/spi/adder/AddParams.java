@@ -21,7 +21,7 @@ import org.pinion.spi.PinOptions;
  * How to add.
  *
  * @param pin options of the resulting pin
- * @param format {@code unixfs} or {@code car}
+ * @param format {@code unixfs}, {@code car}, or {@code incremental}, which the Java client chooses by itself
  * @param layout {@code balanced} (also empty) or {@code trickle}
  * @param chunker for example {@code size-262144}, {@code rabin}, {@code buzhash}
  * @param rawLeaves whether leaves are raw blocks

@@ -45,7 +45,7 @@ public final class AddQuery {
         if (!layout.isEmpty() && !layout.equals("balanced") && !layout.equals("trickle")) {
             throw PinParameters.bad("layout parameter is invalid");
         }
-        String format = oneOf(request, "format", "unixfs", "car");
+        String format = oneOf(request, "format", "unixfs", "car", "incremental");
         ImportOptions profile = profile(request);
         int cidVersion = number(request, "cid-version", profile.cidVersion());
         String chunker = request.parameter("chunker");

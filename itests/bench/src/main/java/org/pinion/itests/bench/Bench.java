@@ -60,6 +60,7 @@ public final class Bench {
             "healing",
             "relay",
             "tunnel",
+            "upload",
             "proxy",
             "kubo",
             "add",
@@ -146,6 +147,7 @@ public final class Bench {
             case "tokens" -> new TokenBench(folder.resolve("tokens"), table).run();
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();
+            case "upload" -> new UploadBench(folder.resolve("upload"), table).run();
             case "tunnel" -> new TunnelBench(folder.resolve("tunnel"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();
             case "proxy" -> new ProxyBench(folder.resolve("proxy"), table).run();

@@ -13,7 +13,11 @@
  */
 package org.pinion.api.content;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +40,9 @@ import org.pinion.toolkit.internal.SiteNames;
 /** Replaces the name of a pin or a site in a reference by its CID. Any thread that may block on the disk. */
 final class ContentNames {
     private static final int MAX_CANDIDATES = 10;
+    /** The newest candidates are chosen among that many. */
+    private static final int MAX_SORTED = 10_000;
+
     /** Bounds the lookups for one reference: a pin's name can be given if it has fewer slashes than this. */
     private static final int MAX_NAME_SEGMENTS = 32;
 
@@ -106,7 +113,7 @@ final class ContentNames {
         List<Pin> named = pins.get(caller)
                 .named(name)
                 .filter(pin -> live.isEmpty() || !(pin.cid().equals(live.get()) || isVersion(pin, name)))
-                .take(MAX_CANDIDATES + 1);
+                .take(MAX_SORTED);
         if (named.isEmpty()) {
             return live;
         }
@@ -116,8 +123,11 @@ final class ContentNames {
         String candidates = Stream.concat(
                         live.stream().map(cid -> cid + " (the site's live version)"),
                         named.stream()
+                                .sorted(Comparator.comparing(
+                                                (Pin pin) -> Objects.requireNonNullElse(pin.timestamp(), Instant.MIN))
+                                        .reversed())
                                 .limit(MAX_CANDIDATES)
-                                .map(pin -> pin.cid().toString()))
+                                .map(ContentNames::withDate))
                 .collect(Collectors.joining(", "));
         throw new ClusterException(
                 ErrorCode.BAD_REQUEST,
@@ -125,6 +135,11 @@ final class ContentNames {
                         + ContentReferences.quote(name)
                         + "; give one of their CIDs instead: " + candidates
                         + (named.size() > MAX_CANDIDATES ? " and more" : ""));
+    }
+
+    private static String withDate(Pin pin) {
+        Instant added = pin.timestamp();
+        return pin.cid() + (added == null ? "" : " (added " + added.truncatedTo(ChronoUnit.SECONDS) + ")");
     }
 
     /** Empty unless the name is that of a site which the caller may see. */

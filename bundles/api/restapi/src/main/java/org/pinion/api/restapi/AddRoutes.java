@@ -29,6 +29,9 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.document.Documents;
+import org.pinion.json.model.content.BlockLookup;
+import org.pinion.json.model.content.FoundBlocks;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.adder.AddOutput;
@@ -43,6 +46,7 @@ import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
@@ -50,7 +54,9 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.MultipartReader;
 import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.UploadLookups;
 
 /** Adding content. The answer is written while the body is still read. */
 final class AddRoutes {
@@ -71,7 +77,10 @@ final class AddRoutes {
             query("wrap-with-directory", BOOLEAN, "Wraps everything in one directory"),
             query("progress", BOOLEAN, "Reports progress while a file is read"),
             query("stream-channels", BOOLEAN, "With false, the response is one JSON array"),
-            query("format", choice("unixfs", "car"), "The format of the parts"),
+            query(
+                    "format",
+                    choice("unixfs", "car", "incremental"),
+                    "The format of the parts; incremental goes with /add/lookup (Pinion)"),
             query("local", BOOLEAN, "Waits only for this peer to store the blocks"),
             query("no-pin", BOOLEAN, "Stores the blocks without pinning them"),
             query("nocopy", BOOLEAN, "Not supported: true is refused"),
@@ -95,28 +104,54 @@ final class AddRoutes {
             ApiSchema.arrayOf(ApiSchema.BINARY)
                     .describedAs("One part for each file, directory or link; its filename is its path"));
 
+    private static final ApiSchema LOOKUP = ApiSchema.OBJECT
+            .field(
+                    "upload",
+                    STRING.describedAs(
+                            "A random ID under which the blocks that are found are protected from garbage collection; empty for a sample"))
+            .field("peers", ApiSchema.arrayOf(STRING).describedAs("The IDs of the peers to ask; empty for all"))
+            .field(
+                    "blocks",
+                    ApiSchema.arrayOf(STRING)
+                            .describedAs(
+                                    "At most " + BlockLookup.MAX_BLOCKS + " CIDs; an empty list ends the protection"));
+
     private final CallerPart<Adder> adder;
     private final CallerPart<MergingAdder> mergingAdder;
+    private final Part<UploadLookups> lookups;
     private final Executors executors;
     private final Semaphore slots = new Semaphore(MAX_ADDS);
 
     AddRoutes(Parts parts, Executors executors) {
         adder = new CallerPart<>(parts, Adder.class);
+        lookups = parts.of(UploadLookups.class);
         mergingAdder = new CallerPart<>(parts, MergingAdder.class);
         this.executors = executors;
     }
 
     static List<Declaration<AddRoutes>> declarations() {
-        return List.of(Endpoint.post("Add", "/add", "Adds and pins files, directories or a CAR file")
-                .tag(Tags.REFERENCE)
-                .permission(Permission.ADD)
-                .callerScoped()
-                .parameters(IMPORT_OPTIONS)
-                .parameters(CommonParameters.PIN_OPTIONS)
-                .parameters(MergeParameters.ALL)
-                .request(new Payload("multipart/form-data", FILES))
-                .response(Payload.lines(Schemas.ADDED_OUTPUT))
-                .rawOf(AddRoutes::limited));
+        return List.of(
+                Endpoint.post("Add", "/add", "Adds and pins files, directories or a CAR file")
+                        .tag(Tags.REFERENCE)
+                        .permission(Permission.ADD)
+                        .callerScoped()
+                        .parameters(IMPORT_OPTIONS)
+                        .parameters(CommonParameters.PIN_OPTIONS)
+                        .parameters(MergeParameters.ALL)
+                        .request(new Payload("multipart/form-data", FILES))
+                        .response(Payload.lines(Schemas.ADDED_OUTPUT))
+                        .rawOf(AddRoutes::limited),
+                Endpoint.post("AddLookup", "/add/lookup", "Tells which blocks of an upload the cluster has")
+                        .tag(Tags.PINION)
+                        .permission(Permission.READ)
+                        .callerScoped()
+                        .request(Payload.json(LOOKUP))
+                        .response(Documents.json(FoundBlocks.class))
+                        .jsonOf(AddRoutes::lookUp));
+    }
+
+    private FoundBlocks lookUp(EndpointCall call) throws IOException {
+        return lookups.get().lookUp(call.exchange().caller(), Documents.fromMap(call.body(), BlockLookup.class));
     }
 
     /** Slow clients must not take all threads of the API. */

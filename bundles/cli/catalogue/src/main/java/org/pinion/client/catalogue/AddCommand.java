@@ -25,6 +25,8 @@ import org.pinion.client.ApiException;
 import org.pinion.client.Download;
 import org.pinion.client.TerminalText;
 import org.pinion.client.add.AddFlags;
+import org.pinion.client.add.FileSelection;
+import org.pinion.client.add.FileTree;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
@@ -35,6 +37,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddOutput.Added;
 import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.cluster.PinMerge;
 
 /** {@code add}: sends files while it prints what was added. */
@@ -44,6 +47,9 @@ final class AddCommand {
             sends them to the peers that will pin them. The CIDs are the same as those of ipfs add with the same \
             options. Several paths are wrapped in one directory. In a peer's shell, files are read on the peer's \
             machine with the peer's permissions.
+            Of files and directories of 4 MiB or more, only the blocks that the cluster lacks are sent, and a broken \
+            upload resumes. With --replace, your earlier pins of the same --name are removed once the new one has its copies.
+
             With --format car, a CAR file with a single root is imported, and the options about blocks have no effect.
             If a CAR is split into parts, add them with --no-pin, and within an hour the part with the root without it.
             With --local, the command waits only for the contacted peer, which is faster; the others fetch what they lack \
@@ -58,7 +64,7 @@ final class AddCommand {
     private final boolean quieter;
     private final boolean stream;
     private final List<Added> collected = new ArrayList<>();
-    private @Nullable UploadProgress progress;
+    private @Nullable UploadDisplay progress;
     private @Nullable Added last;
 
     /** The last line that is content: the lines of a sharded add end with its shards and their list. */
@@ -80,6 +86,11 @@ final class AddCommand {
         options.add(Option.flag("wait only for the contacted peer to store the blocks", "local"));
         options.addAll(PinFlags.common());
         options.add(PinEdits.MERGE);
+        options.add(Option.flag("wait for the copies, then unpin your earlier pins of that name", "replace"));
+        options.add(UploadDisplay.REHASH);
+        options.add(UploadDisplay.RETRY);
+        options.addAll(FileChoices.options());
+        options.addAll(AddFlags.metadata());
         options.addAll(AddFlags.blocks());
         options.add(Option.flag("inline small blocks into their CIDs", "inline"));
         options.add(Option.number("32", "largest block to inline, in bytes", "inline-limit"));
@@ -113,19 +124,18 @@ final class AddCommand {
         AddParams params = AddFlags.read(call, PinFlags.read(call, this::peer), paths.size() > 1);
         check(params);
         paths.forEach(path -> check(path, params));
-        try (FileSource source = new FileSource(paths, params.hidden(), around)) {
-            boolean shown = call.flag("progress") || (around.shown() && !quiet && !quieter);
-            long total = shown ? FileSource.totalBytes(paths, params.hidden()) : -1;
-            progress = shown ? new UploadProgress(around.progress(), source::bytesRead, total, System::nanoTime) : null;
-            Map<String, String> replaced = send(source, params);
-            Cid pinned = lastContent == null ? null : lastContent.cid();
-            if (pinned != null) {
-                PinEdits.warn(call, pinned, replaced);
-            }
+        EarlierPins earlier = new EarlierPins(call, params);
+        Map<String, String> replaced = send(paths, params);
+        Cid pinned = lastContent == null ? null : lastContent.cid();
+        if (pinned != null) {
+            PinEdits.warn(call, pinned, replaced);
         }
         Added root = last;
         if (call.flag("wait") && !params.noPin() && root != null && root.cid() != null) {
             StatusWait.until(call, root.cid(), TrackerStatus.PINNED, fewest(root.cid(), params));
+        }
+        if (pinned != null) {
+            earlier.succeededBy(pinned);
         }
         boolean readByPerson = call.output().isTerminal()
                 && !quiet
@@ -139,19 +149,36 @@ final class AddCommand {
     }
 
     /** Returns the replaced options. */
-    private Map<String, String> send(FileSource source, AddParams params) throws IOException {
+    private Map<String, String> send(List<String> paths, AddParams params) throws IOException {
+        FileSelection selection = FileChoices.read(call, params);
+        List<Path> local = FileSource.local(paths);
+        long bytes = FileChoices.survey(call, local, selection);
+        boolean shown = call.flag("progress") || (around.shown() && !quiet && !quieter);
+        UploadDisplay display = new UploadDisplay(call, shown, local.size() == paths.size() ? bytes : -1);
+        progress = display;
+        if (local.size() == paths.size()) {
+            try (FileTree files = new FileTree(local, selection, display.options())) {
+                return send(files, params, display);
+            }
+        }
+        try (FileSource mixed =
+                new FileSource(paths, call.option("stdin-name"), selection, display.options(), around)) {
+            return send(mixed, params, display);
+        }
+    }
+
+    private Map<String, String> send(AddSource source, AddParams params, UploadDisplay display) throws IOException {
         boolean complete = false;
         try {
-            Map<String, String> replaced = upload(new ObservedSource(source, this::tick), params);
+            Map<String, String> replaced = upload(source, params);
+            display.complete();
             complete = true;
             return replaced;
         } catch (DownloadException e) {
             // as the reference: a source on the network counts as a failed call
             throw new ApiException(String.valueOf(e.getMessage()), e);
         } finally {
-            if (progress != null) {
-                progress.clear();
-            }
+            display.clear();
             // before an error, what came is shown too, unless its last CID would be taken for the root
             if (complete || !quieter) {
                 finish();
@@ -159,7 +186,7 @@ final class AddCommand {
         }
     }
 
-    private Map<String, String> upload(ObservedSource source, AddParams params) throws IOException {
+    private Map<String, String> upload(AddSource source, AddParams params) throws IOException {
         if (call.flag("merge")) {
             ClientRun run = PinEdits.client(call);
             run.client().pinEdits().addMerging(source, params, PinMerge.KEEP, run.sender(), this::added);
@@ -169,13 +196,6 @@ final class AddCommand {
             call.adder().add(source, params, this::added);
         }
         return Map.of();
-    }
-
-    private void tick() {
-        call.unlessInterrupted(this);
-        if (progress != null) {
-            progress.tick();
-        }
     }
 
     private void added(Added line) {
@@ -244,6 +264,11 @@ final class AddCommand {
         if (params.format().equals("car") && params.wrap()) {
             throw call.wrong("", "a CAR file cannot be wrapped, nor added with other paths");
         }
+        if ((!params.attributes().isEmpty() || !params.emptyFolders()) && call instanceof ClientRun run) {
+            run.client()
+                    .pinEdits()
+                    .requireParameter("/add", "preserve-mode", "store modes and times, or omit empty directories");
+        }
         if (!call.isLenient()) {
             known("format", List.of("unixfs", "car"));
             known("layout", List.of("", "balanced", "trickle"));
@@ -273,7 +298,8 @@ final class AddCommand {
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw call.failed("", path + ": no such file or directory" + around.where());
         }
-        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && !call.flag("recursive")) {
+        boolean follows = call.flag("dereference-args") || call.flag("dereference-symlinks");
+        if (Files.isDirectory(file) && (follows || !Files.isSymbolicLink(file)) && !call.flag("recursive")) {
             throw call.wrong("", path + " is a directory, use -r to add it with what is in it");
         }
         if (!Files.isReadable(file) && !Files.isSymbolicLink(file)) {

@@ -90,6 +90,13 @@ public abstract class CommandRun extends Invocation {
             PrintStream progress,
             boolean shown) {}
 
+    /** Prints a line on standard error. */
+    final void note(String line) {
+        output().flush();
+        surroundings().progress().println(RowPrinter.line(line));
+        surroundings().progress().flush();
+    }
+
     /** The members. */
     public final PeerCalls peers() {
         return cluster.peers;

@@ -21,16 +21,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.Download;
+import org.pinion.client.add.FileSelection;
 import org.pinion.client.add.FileTree;
+import org.pinion.client.add.UploadListener;
+import org.pinion.client.add.UploadOptions;
 import org.pinion.spi.adder.AddSource;
 
 /**
  * Files, folders, standard input and URLs as a source: opened one by one, read as they are sent. A folder comes before
- * what is in it, entries by name. For one thread, but {@link #bytesRead} is for any.
+ * what is in it, entries by name. For one thread.
  */
 final class FileSource implements AddSource, AutoCloseable {
     /** Files of this machine, or with a path what is behind a URL, where {@code -} is standard input. */
@@ -38,28 +39,26 @@ final class FileSource implements AddSource, AutoCloseable {
 
     private final Deque<Item> left = new ArrayDeque<>();
     private final CommandRun.Surroundings around;
-    private final AtomicLong bytesRead = new AtomicLong();
+    private final UploadListener listener;
     private InputStream open = InputStream.nullInputStream();
 
-    /**
-     * A source of paths that were checked before.
-     *
-     * @param hidden whether names with a dot in front are taken from folders
-     */
-    FileSource(List<String> paths, boolean hidden, CommandRun.Surroundings around) throws IOException {
-        this(paths, FileTree.selecting(hidden), around);
-    }
-
-    /** Takes from folders only the entries whose names {@code selects} accepts. */
-    FileSource(List<String> paths, Predicate<String> selects, CommandRun.Surroundings around) throws IOException {
+    /** A source of paths that were checked before. */
+    FileSource(
+            List<String> paths,
+            String inputName,
+            FileSelection selection,
+            UploadOptions options,
+            CommandRun.Surroundings around)
+            throws IOException {
+        listener = options.listener();
         this.around = around;
         for (String path : paths) {
             if (path.equals("-")) {
-                left.add(new Item("", "-", null));
+                left.add(new Item(inputName, "-", null));
             } else if (Download.isUrl(path)) {
                 left.add(new Item(nameOf(path), path, null));
             } else {
-                left.add(new Item("", "", new FileTree(List.of(Path.of(path)), selects, around.pipes())));
+                left.add(new Item("", "", new FileTree(List.of(Path.of(path)), selection, options)));
             }
         }
     }
@@ -72,20 +71,12 @@ final class FileSource implements AddSource, AutoCloseable {
         }
     }
 
-    long bytesRead() {
-        return bytesRead.get();
-    }
-
-    /** Bytes of all files; -1 when not known. */
-    static long totalBytes(List<String> paths, boolean hidden) throws IOException {
-        long total = 0;
-        for (String path : paths) {
-            if (path.equals("-") || Download.isUrl(path)) {
-                return -1;
-            }
-            total += FolderSurvey.of(Path.of(path), FileTree.selecting(hidden)).bytes();
-        }
-        return total;
+    /** The paths that are neither standard input nor URLs. */
+    static List<Path> local(List<String> paths) {
+        return paths.stream()
+                .filter(path -> !path.equals("-") && !Download.isUrl(path))
+                .map(Path::of)
+                .toList();
     }
 
     @Override
@@ -98,8 +89,8 @@ final class FileSource implements AddSource, AutoCloseable {
             }
             Entry entry = item.tree.next();
             if (entry != null) {
-                open = counted(entry.content());
-                return new Entry(entry.path(), entry.kind(), open, entry.absolutePath());
+                open = entry.content();
+                return entry;
             }
             left.removeFirst();
         }
@@ -156,14 +147,14 @@ final class FileSource implements AddSource, AutoCloseable {
             @Override
             public int read() throws IOException {
                 int one = super.read();
-                bytesRead.addAndGet(one < 0 ? 0 : 1);
+                listener.sent(one < 0 ? 0 : 1);
                 return one;
             }
 
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
                 int size = super.read(target, offset, length);
-                bytesRead.addAndGet(Math.max(0, size));
+                listener.sent(Math.max(0, size));
                 return size;
             }
         };

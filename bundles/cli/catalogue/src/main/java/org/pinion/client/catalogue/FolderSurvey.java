@@ -14,43 +14,96 @@
 package org.pinion.client.catalogue;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.pinion.client.TerminalText;
+import org.pinion.client.add.FileSelection;
+import org.pinion.client.add.FileWalk;
+import org.pinion.client.add.LocalFile;
+import org.pinion.spi.adder.AddSource.Kind;
 
-/** What an upload takes from a file or folder, and what it leaves out. The upload itself reports what cannot be read. */
-final class FolderSurvey extends SimpleFileVisitor<Path> {
+/** What an upload takes from files and folders, what it leaves out, and what it would fail on. */
+final class FolderSurvey {
     private static final int MAX_NAMES = 20;
-
-    private final Path top;
-    private final Predicate<String> selects;
 
     /** By file name, so that a thousand files of one name do not hide another. */
     private final Map<String, Omission> omissions = new TreeMap<>();
 
+    private final List<String> faults = new ArrayList<>();
     private long unlisted;
+    private long faultCount;
+    private String firstLink = "";
+    private long links;
     private long bytes;
     private boolean isEmpty = true;
 
     private record Omission(String example, long others) {}
 
-    private FolderSurvey(Path top, Predicate<String> selects) {
-        this.top = top;
-        this.selects = selects;
+    private FolderSurvey() {}
+
+    static FolderSurvey of(List<Path> paths, FileSelection selection) {
+        FolderSurvey survey = new FolderSurvey();
+        for (Path top : paths) {
+            survey.walk(new FileWalk(
+                    List.of(top), selection, file -> survey.omit(paths.size() == 1 ? top.relativize(file) : file)));
+        }
+        return survey;
     }
 
-    /** Walks the entries whose names are selected, without following links. */
-    static FolderSurvey of(Path top, Predicate<String> selects) throws IOException {
-        FolderSurvey survey = new FolderSurvey(top, selects);
-        Files.walkFileTree(top, survey);
-        return survey;
+    private void walk(FileWalk walk) {
+        while (true) {
+            try {
+                LocalFile file = walk.next();
+                if (file == null) {
+                    return;
+                }
+                count(file);
+            } catch (IOException e) {
+                fault(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private void count(LocalFile file) {
+        bytes += file.bytes();
+        isEmpty &= file.kind() == Kind.FOLDER;
+        if (file.kind() == Kind.LINK && links++ == 0) {
+            firstLink = file.path();
+        } else if (file.kind() == Kind.FILE && !Files.isReadable(file.file())) {
+            fault(file.file() + ": permission denied");
+        }
+    }
+
+    private void fault(String message) {
+        if (faultCount++ < MAX_NAMES) {
+            faults.add(TerminalText.safe(message));
+        }
+    }
+
+    private void omit(Path file) {
+        String name = String.valueOf(file.getFileName());
+        if (omissions.size() < MAX_NAMES || omissions.containsKey(name)) {
+            omissions.merge(
+                    name,
+                    new Omission(file.toString(), 0),
+                    (first, next) -> new Omission(first.example, first.others + 1));
+        } else {
+            unlisted++;
+        }
+    }
+
+    /** Fails with the entries that cannot be added, followed by the advice. */
+    void requireAddable(CommandRun call, String advice) {
+        if (!faults.isEmpty()) {
+            throw call.failed(
+                    "",
+                    String.join(". ", faults) + andMore(faultCount - faults.size()) + ". Nothing was sent" + advice);
+        }
     }
 
     long bytes() {
@@ -62,49 +115,21 @@ final class FolderSurvey extends SimpleFileVisitor<Path> {
         return isEmpty;
     }
 
+    /** The links that are not followed, as one line; empty if there are none. */
+    String links() {
+        return firstLink + andMore(links - 1);
+    }
+
     /** The paths that are not selected, as one line; empty if there are none. */
     String leftOut() {
-        List<String> parts = new ArrayList<>();
-        omissions
-                .values()
-                .forEach(one -> parts.add(
-                        one.example + (one.others == 0 ? "" : " (and " + one.others + " more of that name)")));
-        return String.join(", ", parts) + (unlisted == 0 ? "" : ", and " + unlisted + " more");
+        return omissions.values().stream()
+                        .map(one ->
+                                one.example + (one.others == 0 ? "" : " (and " + one.others + " more of that name)"))
+                        .collect(Collectors.joining(", "))
+                + andMore(unlisted);
     }
 
-    private boolean takes(Path file) {
-        String name = String.valueOf(file.getFileName());
-        if (file.equals(top) || selects.test(name)) {
-            return true;
-        }
-        if (omissions.size() < MAX_NAMES || omissions.containsKey(name)) {
-            omissions.merge(
-                    name,
-                    new Omission(top.relativize(file).toString(), 0),
-                    (first, next) -> new Omission(first.example, first.others + 1));
-        } else {
-            unlisted++;
-        }
-        return false;
-    }
-
-    @Override
-    public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-        return takes(folder) ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
-    }
-
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-        if (takes(file)) {
-            isEmpty = false;
-            bytes += attributes.isRegularFile() ? attributes.size() : 0;
-        }
-        return FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult visitFileFailed(Path file, IOException e) {
-        isEmpty &= !takes(file);
-        return FileVisitResult.CONTINUE;
+    private static String andMore(long count) {
+        return count > 0 ? ", and " + count + " more" : "";
     }
 }

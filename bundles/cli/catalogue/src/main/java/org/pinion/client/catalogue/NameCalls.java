@@ -25,6 +25,8 @@ import org.pinion.client.ApiException;
 import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.client.command.Option;
 import org.pinion.common.site.HiddenFiles;
+import org.pinion.common.upload.UploadParams;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddOutput.Added;
 import org.pinion.spi.adder.AddSource;
 
@@ -77,10 +79,16 @@ final class NameCalls {
     }
 
     /** Uploads the files of a version, and returns their root. */
-    Added upload(String query, AddSource files) throws IOException {
+    Added upload(String query, AddSource files, String format) throws IOException {
         List<Added> roots = new ArrayList<>();
         try {
-            call.client().upload(path + "/content?" + query, files, call.sender(), roots::add);
+            call.client()
+                    .upload(
+                            path + "/content?" + query,
+                            files,
+                            UploadParams.ofVersion(PinOptions.NONE, format, false),
+                            call.sender(),
+                            roots::add);
         } catch (ApiException e) {
             throw explained(e);
         }
@@ -179,9 +187,7 @@ final class NameCalls {
     /** Prints a line to standard error, unless it is empty. */
     void note(String text) {
         if (!text.isEmpty()) {
-            call.output().flush();
-            call.surroundings().progress().println(RowPrinter.line(text));
-            call.surroundings().progress().flush();
+            call.note(text);
         }
     }
 

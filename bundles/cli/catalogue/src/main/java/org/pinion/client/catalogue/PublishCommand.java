@@ -23,6 +23,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.pinion.client.add.FileSelection;
+import org.pinion.client.add.FileTree;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
@@ -41,7 +43,7 @@ final class PublishCommand {
             Adds a directory or file, or takes a CID, and switches a name of the cluster to it as soon as it has its \
             minimum of copies. The last line is the name's /ipns/ path, which stays the same for all versions. If the \
             content is not replicated in time, or the command is interrupted, the name stays as it was.
-            Before the switch, the peer checks _redirects, symbolic links, and that the folder is not empty. Hidden \
+            Before the switch, the peer checks _redirects, _headers, symbolic links, and that the folder is not empty. Hidden \
             files other than .well-known are left out and named. A .car file is imported.
 
             The first publish creates the name and its key. The options --keep, --ttl, --hidden, --include, \
@@ -82,6 +84,8 @@ final class PublishCommand {
         options.add(Option.text("", "publish the pin or site of this name instead of a path", "from"));
         options.add(Option.flag("accepted as in add; publish always waits", "wait"));
         options.add(NameCalls.waitTimeout());
+        options.add(UploadDisplay.REHASH);
+        options.add(UploadDisplay.RETRY);
         options.add(Option.flag("print the /ipns/ path only", "quiet", "q"));
         return new Command<>(
                 "publish",
@@ -126,7 +130,7 @@ final class PublishCommand {
             Path path = Path.of(source).toRealPath();
             Added added = isArchive(source)
                     ? importArchive(name, query.toString(), path)
-                    : upload(name, query.toString(), path);
+                    : upload(name, query.toString(), path, "unixfs");
             cid = Objects.requireNonNull(added.cid());
             added.allocations()
                     .forEach(holder -> query.append("holder=").append(holder).append('&'));
@@ -203,7 +207,7 @@ final class PublishCommand {
                     file + " cannot be read as a CAR archive: " + e.getMessage()
                             + "; to publish it as it is, pass --format unixfs");
         }
-        Added added = upload(name, query + "car=true", file);
+        Added added = upload(name, query + "car=true", file, "car");
         // An earlier release ignores the parameter, and stores the archive as a file.
         if (!roots.contains(added.cid())) {
             throw call.failed(
@@ -222,9 +226,12 @@ final class PublishCommand {
         }
     }
 
-    private Added upload(NameCalls name, String query, Path path) throws IOException {
+    private Added upload(NameCalls name, String query, Path path, String format) throws IOException {
         HiddenFiles hidden = hiddenFiles(name);
-        FolderSurvey survey = FolderSurvey.of(path, hidden::selects);
+        FileSelection selection =
+                new FileSelection(hidden::selects, call.surroundings().pipes());
+        FolderSurvey survey = FolderSurvey.of(List.of(path), selection);
+        survey.requireAddable(call, "");
         if (!survey.leftOut().isEmpty()) {
             name.note("left out: " + survey.leftOut());
             name.note("To publish one of them, pass --include with its name"
@@ -233,25 +240,14 @@ final class PublishCommand {
         if (survey.isEmpty()) {
             throw call.failed("", path + " has no files to publish");
         }
-        List<String> paths = List.of(path.toString());
-        CommandRun.Surroundings around = call.surroundings();
-        try (FileSource files = new FileSource(paths, hidden::selects, around)) {
-            UploadProgress progress = around.shown() && !call.flag("quiet")
-                    ? new UploadProgress(around.progress(), files::bytesRead, survey.bytes(), System::nanoTime)
-                    : null;
-            Runnable tick = () -> {
-                call.unlessInterrupted(this);
-                if (progress != null) {
-                    progress.tick();
-                }
-            };
-            try {
-                return name.upload(query, new ObservedSource(files, tick));
-            } finally {
-                if (progress != null) {
-                    progress.clear();
-                }
-            }
+        UploadDisplay display =
+                new UploadDisplay(call, call.surroundings().shown() && !call.flag("quiet"), survey.bytes());
+        try (FileTree files = new FileTree(List.of(path), selection, display.options())) {
+            Added root = name.upload(query, files, format);
+            display.complete();
+            return root;
+        } finally {
+            display.clear();
         }
     }
 }

@@ -27,6 +27,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -127,6 +128,10 @@ final class TreeDownload {
             case SYMLINK -> {
                 if (earlier == null) {
                     Files.createSymbolicLink(path, linkTarget(entry));
+                    restore(
+                            path,
+                            new FileAttributes(
+                                    UnixFsNode.ABSENT, entry.attributes().mtime()));
                 }
             }
             case OTHER -> throw new UnsafeEntry("is not a file, a directory or a symbolic link");
@@ -316,7 +321,8 @@ final class TreeDownload {
     private static void restore(Path path, FileAttributes attributes) throws IOException {
         UnixFsNode.Mtime mtime = attributes.mtime();
         if (mtime != null) {
-            Files.setLastModifiedTime(path, FileTime.from(Instant.ofEpochSecond(mtime.seconds(), mtime.nanos())));
+            Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setTimes(FileTime.from(Instant.ofEpochSecond(mtime.seconds(), mtime.nanos())), null, null);
         }
         PosixFileAttributeView posix =
                 attributes.mode() > 0 ? Files.getFileAttributeView(path, PosixFileAttributeView.class) : null;

@@ -100,6 +100,10 @@ final class UploadProgress {
         if (total >= 0) {
             out.append(" of ").append(TextRenderer.bytes(total));
         }
+        if (skipped > 0) {
+            out.append(" (" + TextRenderer.bytes(transferred) + " transferred, " + TextRenderer.bytes(skipped)
+                    + " skipped)");
+        }
         out.append(", ").append(TextRenderer.bytes(rate)).append("/s");
         if (total >= 0 && rate > 0) {
             out.append(", ")

@@ -27,13 +27,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.client.add.FileSelection;
+import org.pinion.client.add.FileTree;
+import org.pinion.client.add.UploadListener;
+import org.pinion.client.add.UploadOptions;
 import org.pinion.spi.adder.AddSource;
 
 class FileSourceTest {
     @TempDir
     Path folder;
+
+    private static final FileSelection VISIBLE = new FileSelection(FileTree.selecting(false), true);
+
+    private final AtomicLong sent = new AtomicLong();
+
+    private FileSource source(String... paths) throws IOException {
+        UploadListener listener = new UploadListener() {
+            @Override
+            public void sent(long bytes) {
+                sent.addAndGet(bytes);
+            }
+        };
+        return new FileSource(
+                List.of(paths), "", VISIBLE, new UploadOptions(null, false, Duration.ZERO, listener), piped());
+    }
 
     private static CommandRun.Surroundings piped() {
         return new CommandRun.Surroundings(
@@ -51,14 +71,16 @@ class FileSourceTest {
         Files.writeString(top.resolve("z"), "z");
         Files.writeString(top.resolve("c"), "c");
         Files.writeString(top.resolve(".h"), "h");
-        assertThat(FileSource.totalBytes(List.of(top.toString()), true)).isEqualTo(3);
+        assertThat(FolderSurvey.of(List.of(top), new FileSelection(name -> true, false))
+                        .bytes())
+                .isEqualTo(3);
         List<String> names = new ArrayList<>();
-        try (FileSource source = new FileSource(List.of(top + "/", "-"), false, piped())) {
+        try (FileSource source = source(top + "/", "-")) {
             for (AddSource.Entry entry = source.next(); entry != null; entry = source.next()) {
                 names.add(entry.path());
                 entry.content().transferTo(OutputStream.nullOutputStream());
             }
-            assertThat(source.bytesRead()).isEqualTo("zcpiped".length());
+            assertThat(sent.get()).isEqualTo("zcpiped".length());
         }
         assertThat(names).containsExactly("top", "top/c", "top/z", "");
     }
@@ -68,21 +90,21 @@ class FileSourceTest {
         Path top = Files.createDirectories(folder.resolve("top/.git"));
         Files.writeString(top.resolve("large"), "1234");
         Files.writeString(folder.resolve("top/small"), "1");
-        assertThat(FileSource.totalBytes(List.of(folder.resolve("top").toString()), false))
+        assertThat(FolderSurvey.of(List.of(folder.resolve("top")), VISIBLE).bytes())
                 .isEqualTo(1);
     }
 
     @Test
     void readsStandardInputAndFailsOnMissingFiles() throws IOException {
         String none = folder.resolve("none").toString();
-        try (FileSource source = new FileSource(List.of("-", none), false, piped())) {
+        try (FileSource source = source("-", none)) {
             assertThat(source.next()).satisfies(entry -> {
                 assertThat(entry.kind() + " " + entry.path()).isEqualTo("FILE ");
                 assertThat(entry.content()).hasContent("piped");
             });
             assertThatThrownBy(source::next).hasMessage(none + ": no such file or directory");
         }
-        assertThat(FileSource.totalBytes(List.of("-"), false)).isEqualTo(-1);
+        assertThat(FileSource.local(List.of("-"))).isEmpty();
     }
 
     @Test

@@ -176,6 +176,7 @@ public final class EmbeddedIpfs
     private final Workers pinners;
     private final PinBatcher batcher;
     private final BlockIntake intake;
+    private final BlockLeaseService leases;
     private final PinIndexService index;
     private final Workers readers;
     private final PeeringJob peering;
@@ -254,6 +255,7 @@ public final class EmbeddedIpfs
         LocalPins local = new LocalPinService(repos, pin -> pinAlone(pin, true, new CompletableFuture<>()));
         unreplicated = new UnreplicatedPins(local, parts, executors);
         isOpen = true;
+        leases = new BlockLeaseService(repos, guards, parts, executors);
         parts.provide(NodePinIndex.class, index);
         localPins = parts.provide(LocalPins.class, local);
         retrieval = parts.provide(
@@ -275,6 +277,7 @@ public final class EmbeddedIpfs
         batcher.close();
         pinners.close();
         intake.close();
+        leases.close();
         readers.close();
         push.close();
         peering.close();

@@ -23,10 +23,15 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.BlocksMadeHere;
 
-/** Stores a stream of blocks in batches and fsyncs once at its end. */
+/** Stores a stream of blocks in batches and fsyncs at its end, and at checkpoints from which an upload can resume after a crash. */
 public final class BlockWriter {
     private static final int GROUP_BYTES = 1 << 20;
     private static final int GROUP_BLOCKS = 256;
+
+    private static final long MIN_CHECKPOINT_BYTES = 64 << 20;
+
+    /** A crash loses at most this fraction of a long stream. */
+    private static final int CHECKPOINT_DIVISOR = 20;
 
     private BlockWriter() {}
 
@@ -50,6 +55,7 @@ public final class BlockWriter {
         boolean complete = false;
         try {
             long blocks = 0;
+            long checkpoint = MIN_CHECKPOINT_BYTES;
             List<Block> group = new ArrayList<>();
             int bytes = 0;
             for (Block block = from.next(); block != null && !stop.getAsBoolean(); block = from.next()) {
@@ -64,6 +70,10 @@ public final class BlockWriter {
                     put(group, store, held, total);
                     group.clear();
                     bytes = 0;
+                }
+                if (total >= checkpoint) {
+                    store.syncUnlogged();
+                    checkpoint = total + Math.max(MIN_CHECKPOINT_BYTES, total / CHECKPOINT_DIVISOR);
                 }
             }
             if (blocks == 0) {
@@ -90,7 +100,7 @@ public final class BlockWriter {
     }
 
     /** Only one of the writers that a failing disk affects gets an error from its sync. */
-    private static void requireAvailable(HeldBlocks held, Blockstore store) {
+    static void requireAvailable(HeldBlocks held, Blockstore store) {
         held.forEach(store.datastore(), some -> {
             if (some.stream().anyMatch(cid -> store.damage().disks().hasLost(cid.multihash()))) {
                 throw new ClusterException(

@@ -66,6 +66,7 @@ public final class Blockstore {
     private final BlockRemover remover;
     private final BlockAdoption adoption;
     private final BulkWrites bulk;
+    private final BlockLeases leases;
     private volatile boolean closed;
 
     /**
@@ -95,6 +96,7 @@ public final class Blockstore {
         bulk = new BulkWrites(this, lock, totals);
         reader = new BlockReader(datastore, damage, lock, bulk::hasUnsynced);
         adoption = new BlockAdoption(this, lock, reader, totals);
+        leases = new BlockLeases(this, nanoTime);
         remover = new BlockRemover(this, lock, reader, totals);
     }
 
@@ -349,6 +351,10 @@ public final class Blockstore {
 
     public GcHolds holds() {
         return holds;
+    }
+
+    public BlockLeases leases() {
+        return leases;
     }
 
     public PendingPinHolds pendingPins() {

@@ -72,6 +72,18 @@ public final class GcHolds {
         }
     }
 
+    /** Moves the blocks of a hold from memory into rows if there are more than that many. */
+    void spillAbove(HeldBlocks held, int blocks) {
+        lock.lock();
+        try {
+            if (held.recent().size() > blocks && !closed) {
+                held.spill(datastore);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Whether a running add or pin has reached a block. */
     public boolean isHeld(Cid cid) {
         lock.lock();

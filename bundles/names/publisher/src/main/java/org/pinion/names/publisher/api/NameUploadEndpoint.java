@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
@@ -89,7 +91,16 @@ public final class NameUploadEndpoint implements EndpointProvider {
                 .parameters(NameRequests.NAME)
                 .parameters(NameRequests.POLICY)
                 .parameters(VersionMetadata.PARAMETERS)
-                .parameters(Parameter.query("car", ApiSchema.BOOLEAN, "Import the file as a CAR archive"))
+                .parameters(
+                        Parameter.query("car", ApiSchema.BOOLEAN, "Import the file as a CAR archive"),
+                        Parameter.query(
+                                "format",
+                                ApiSchema.choice("unixfs", UploadParams.INCREMENTAL),
+                                "The format of the parts, as for /add"),
+                        Parameter.query(
+                                "user-allocations",
+                                ApiSchema.STRING,
+                                "The IDs of the peers to prefer, separated by commas"))
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Documents.lines(NameUpload.class))
                 .jsonOf(NameUploadEndpoint::upload));
@@ -98,11 +109,11 @@ public final class NameUploadEndpoint implements EndpointProvider {
     private List<NameUpload> upload(EndpointCall call) throws IOException {
         VersionHistory history = requests.writable(call);
         requests.checkLimits(call, history.name());
-        boolean isUpdate = history.live().isPresent();
         VersionPolicy policy = requests.policyWithMetadata(call, history, "");
         Adder limited = quota.budget(history, NameRequests.owner(call), policy)
                 .map(budget -> meteredAdder.get().addingTo(new UploadMeter(budget)))
                 .orElseGet(adder::get);
+        AddParams params = params(call, policy, history.live().isPresent());
         Exchange exchange = call.exchange();
         PartSource files = new PartSource(new MultipartReader(
                 exchange.body(), exchange.request().header("content-type").orElse("")));
@@ -114,11 +125,10 @@ public final class NameUploadEndpoint implements EndpointProvider {
         AtomicReference<List<PeerId>> holders = new AtomicReference<>(List.of());
         try {
             files.begin();
-            Cid root = limited.add(
-                    files, params(policy, isUpdate, call.flag("car")), line -> holders.set(line.allocations()));
+            Cid root = limited.add(files, params, line -> holders.set(line.allocations()));
             exchange.auditTarget(history.name() + " " + root);
-            return List.of(
-                    new NameUpload(history.name(), root, isUpdate ? List.of() : Objects.requireNonNull(holders.get())));
+            return List.of(new NameUpload(
+                    history.name(), root, params.local() ? List.of() : Objects.requireNonNull(holders.get())));
         } catch (IOException e) {
             throw new ClusterException(ErrorCode.BAD_REQUEST, "the upload cannot be read: " + e.getMessage(), e);
         } finally {
@@ -126,25 +136,16 @@ public final class NameUploadEndpoint implements EndpointProvider {
         }
     }
 
-    /** A first version is pushed to its holders. An update stays on this peer, and the holders fetch only the blocks that they lack. */
-    private static AddParams params(VersionPolicy policy, boolean isUpdate, boolean isCar) {
-        AddParams usual = AddParams.DEFAULT;
-        return new AddParams(
-                policy.pinOptions().build(),
-                isCar ? "car" : usual.format(),
-                usual.layout(),
-                usual.chunker(),
-                /* rawLeaves= */ true,
-                /* cidVersion= */ 1,
-                usual.hash(),
-                /* wrap= */ false,
-                /* hidden= */ true,
-                /* progress= */ false,
-                /* shard= */ false,
-                /* local= */ isUpdate,
-                /* noCopy= */ false,
-                /* noPin= */ true,
-                /* inlineLimitBytes= */ 0);
+    /** An update that names no holders stays on this peer, and those of the live version fetch only the blocks that they lack. */
+    private static AddParams params(EndpointCall call, VersionPolicy policy, boolean isUpdate) {
+        List<PeerId> preferred = Stream.of(call.text("user-allocations").split(",", -1))
+                .filter(id -> !id.isEmpty())
+                .map(PeerId::parse)
+                .toList();
+        return UploadParams.ofVersion(
+                policy.pinOptions().userAllocations(preferred).build(),
+                call.flag("car") ? "car" : call.text("format"),
+                isUpdate && preferred.isEmpty());
     }
 
     /** Stops an upload at the block that does not fit into the quota. */

@@ -1,0 +1,81 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.catalogue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.PatternSyntaxException;
+import org.pinion.common.InputFiles;
+import org.pinion.common.text.LineReader;
+import org.pinion.common.text.TextDecoder;
+
+/** Rules in the style of .gitignore. As in Kubo, whose CIDs have to result, they match an entry's name and never its path. For one thread. */
+final class IgnoreRules {
+    private static final int MAX_LINES = 10_000;
+
+    private final List<Rule> rules = new ArrayList<>();
+    private final List<String> ineffective = new ArrayList<>();
+
+    private record Rule(PathMatcher names, boolean ignores) {}
+
+    /** Adds the rules of a text file in any usual encoding. */
+    void read(Path file) throws IOException {
+        try (InputStream in = InputFiles.open(file)) {
+            LineReader lines = new LineReader(new TextDecoder(in, null), LineReader.MAX_LINE_CHARS);
+            for (LineReader.Line line = lines.nextLine(); line != null; line = lines.nextLine()) {
+                if (line.number() > MAX_LINES) {
+                    throw new IllegalArgumentException(file + " has more than " + MAX_LINES + " lines");
+                }
+                add(line.text());
+            }
+        }
+    }
+
+    /** Adds a rule, which overrides the earlier ones; throws {@link IllegalArgumentException} if it is malformed. */
+    void add(String line) {
+        String rule = line.strip();
+        if (rule.isEmpty() || rule.startsWith("#")) {
+            return;
+        }
+        String name = rule.replaceFirst("^!?/?(\\*\\*/)?", "").replaceFirst("/\\*\\*$", "");
+        if (name.contains("/") || name.contains("?")) {
+            ineffective.add(rule);
+        }
+        String glob = name.replaceAll("(?<!\\\\)[?{}]", "\\\\$0").replace("[^", "[!");
+        try {
+            rules.add(new Rule(FileSystems.getDefault().getPathMatcher("glob:" + glob), !rule.startsWith("!")));
+        } catch (PatternSyntaxException e) {
+            throw new IllegalArgumentException("the rule " + rule + " is malformed: " + e.getDescription(), e);
+        }
+    }
+
+    /** The rules that do not mean what they do to Git. */
+    List<String> ineffective() {
+        return List.copyOf(ineffective);
+    }
+
+    boolean ignores(String name) {
+        for (int i = rules.size() - 1; i >= 0; i--) {
+            if (rules.get(i).names.matches(Path.of(name))) {
+                return rules.get(i).ignores;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,191 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.add;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.InvalidPathException;
+import org.pinion.ipld.dag.unixfs.DirectoryTree;
+import org.pinion.ipld.dag.unixfs.FileAttributes;
+import org.pinion.ipld.dag.unixfs.UnixFsNode;
+
+/**
+ * Lists files and folders without opening them: a folder before what is in it, entries by name. A name that is not UTF-8 is refused, because
+ * as text it could equal another one. For one thread.
+ */
+public final class FileWalk {
+    private final Deque<Item> left = new ArrayDeque<>();
+    private final FileSelection selection;
+    private final Consumer<Path> leftOut;
+
+    /** {@code parent} is null for a path that was named itself. */
+    private record Item(Path file, @Nullable Folder parent) {}
+
+    private record Folder(
+            String path,
+            @Nullable Object key,
+            int depth,
+            @Nullable Folder parent) {
+        boolean isWithin(Object other) {
+            return other.equals(key) || (parent != null && parent.isWithin(other));
+        }
+    }
+
+    /** {@code leftOut} hears of the entries whose names are not selected. */
+    public FileWalk(List<Path> files, FileSelection selection, Consumer<Path> leftOut) {
+        files.forEach(file -> left.add(new Item(file, null)));
+        this.selection = selection;
+        this.leftOut = leftOut;
+    }
+
+    /**
+     * The next entry, or null at the end.
+     *
+     * @throws IOException if the entry cannot be added; the walk can go on with the one after it
+     */
+    public @Nullable LocalFile next() throws IOException {
+        Item item = left.pollFirst();
+        if (item == null) {
+            return null;
+        }
+        try {
+            return examine(item.file, item.parent);
+        } catch (IOException e) {
+            throw explained(item.file, e);
+        } catch (UncheckedIOException e) {
+            throw new IOException(item.file + " cannot be listed: " + e.getMessage(), e);
+        }
+    }
+
+    static IOException explained(Path file, IOException failure) {
+        if (failure instanceof NoSuchFileException) {
+            return new IOException(
+                    file
+                            + (Files.isSymbolicLink(file)
+                                    ? ": the link's target does not exist"
+                                    : ": no such file or directory"),
+                    failure);
+        }
+        return failure instanceof AccessDeniedException
+                ? new IOException(file + ": permission denied", failure)
+                : failure;
+    }
+
+    private LocalFile examine(Path file, @Nullable Folder parent) throws IOException {
+        String path = parent == null ? name(file) : parent.path + "/" + nameOf(file);
+        boolean follows = selection.links() == FileSelection.Links.ALL
+                || (parent == null && selection.links() == FileSelection.Links.NAMED);
+        LinkOption[] options = follows ? new LinkOption[0] : new LinkOption[] {LinkOption.NOFOLLOW_LINKS};
+        BasicFileAttributes stat = Files.readAttributes(file, BasicFileAttributes.class, options);
+        if (parent != null && parent.depth > DirectoryTree.MAX_DEPTH) {
+            throw new IOException(
+                    file + " is nested more than " + DirectoryTree.MAX_DEPTH + " levels deep; leave it out");
+        }
+        if (stat.isDirectory()) {
+            Object key = stat.fileKey();
+            if (follows && key != null && parent != null && parent.isWithin(key)) {
+                throw new IOException(file + " links to a folder that contains it; leave it out");
+            }
+            list(file, new Folder(path, key, parent == null ? 1 : parent.depth + 1, parent));
+        } else if (stat.isOther() && !(parent == null && selection.pipes())) {
+            // Opening a pipe would wait for a writer.
+            throw new IOException(file + " is no file, folder or link; leave it out");
+        }
+        return new LocalFile(
+                path,
+                file,
+                stat,
+                selection.attributes() ? attributes(file, stat, options) : FileAttributes.NONE,
+                stat.isSymbolicLink() ? linkTarget(file) : "");
+    }
+
+    private static FileAttributes attributes(Path file, BasicFileAttributes stat, LinkOption[] options)
+            throws IOException {
+        Instant modified = stat.lastModifiedTime().toInstant();
+        long mode = file.getFileSystem().supportedFileAttributeViews().contains("unix")
+                ? (Integer) Files.getAttribute(file, "unix:mode", options)
+                : UnixFsNode.ABSENT;
+        return new FileAttributes(mode, new UnixFsNode.Mtime(modified.getEpochSecond(), modified.getNano()));
+    }
+
+    private static String linkTarget(Path link) throws IOException {
+        Path target = Files.readSymbolicLink(link);
+        if (!isExact(target, target.toString())) {
+            throw new IOException(link + ": the link's target is not UTF-8");
+        }
+        return target.toString();
+    }
+
+    private void list(Path path, Folder folder) throws IOException {
+        List<Map.Entry<String, Path>> children = new ArrayList<>();
+        try (Stream<Path> all = Files.list(path)) {
+            all.forEach(child -> {
+                String name = String.valueOf(child.getFileName());
+                if (selection.names().test(name)) {
+                    children.add(Map.entry(name, child));
+                } else {
+                    leftOut.accept(child);
+                }
+            });
+        }
+        children.sort(Map.Entry.comparingByKey(Comparator.reverseOrder()));
+        children.forEach(child -> left.addFirst(new Item(child.getValue(), folder)));
+    }
+
+    static String name(Path file) throws IOException {
+        Path clean = file.normalize();
+        boolean special = clean.toString().isEmpty() || clean.endsWith("..");
+        return nameOf(special ? file.toRealPath() : clean);
+    }
+
+    private static String nameOf(Path file) throws IOException {
+        Path last = file.getFileName();
+        String text = String.valueOf(last);
+        if (last != null && !isExact(last, text)) {
+            throw new IOException(exact(file) + ": the name is not UTF-8; give the file another one");
+        }
+        return text;
+    }
+
+    /** Whether a text stands for a path: bytes that are not UTF-8 become U+FFFD, which also is a letter of its own. */
+    private static boolean isExact(Path path, String text) {
+        try {
+            return text.indexOf('\ufffd') < 0 || Path.of(text).equals(path);
+        } catch (InvalidPathException e) {
+            return false; // the process's locale has no such letter
+        }
+    }
+
+    /** The path with the last name's bytes outside ASCII as {@code %E9}. */
+    private static String exact(Path file) {
+        String bytes = file.toUri().getRawPath().replaceFirst("/$", "").replaceFirst(".*/", "");
+        return file.getParent() == null ? bytes : file.getParent() + "/" + bytes;
+    }
+}

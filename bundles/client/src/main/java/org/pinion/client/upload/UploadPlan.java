@@ -1,0 +1,159 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client.upload;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.pinion.client.add.FileTree;
+import org.pinion.client.add.FileWalk;
+import org.pinion.client.add.LocalFile;
+import org.pinion.client.add.UploadListener;
+import org.pinion.client.http.ChunkedOutput;
+import org.pinion.client.http.StreamedBody;
+import org.pinion.common.upload.UploadParams;
+import org.pinion.ipld.dag.unixfs.ImportOptions;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.model.content.FoundBlocks;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.adder.AddParams;
+
+/**
+ * Makes the bodies for the attempts of one upload. New content is streamed and hashed by the peer, whose output fills the cache; the client
+ * hashes only when a sample shows that the cluster has a part of it. For the caller's thread.
+ */
+public final class UploadPlan implements AutoCloseable {
+    private static final int MAX_UNCONFIRMED = 50_000;
+
+    private final FileTree files;
+    private final AddParams params;
+    private final List<Cid> sample;
+    private final HashCache cache;
+
+    /** The keys of the streamed files whose CIDs the peer has yet to report, by path. */
+    private final Map<String, UUID> unconfirmed = new ConcurrentHashMap<>();
+
+    private UploadPlan(FileTree files, AddParams params, List<Cid> sample, HashCache cache) {
+        this.files = files;
+        this.params = params;
+        this.sample = sample;
+        this.cache = cache;
+    }
+
+    /**
+     * Samples the files; returns null if they are to be streamed once.
+     *
+     * @param cluster identifies the peers, so that the CIDs which one cluster has reported are not used with another
+     */
+    public static @Nullable UploadPlan of(FileTree files, AddParams params, String cluster) throws IOException {
+        Set<String> names = new HashSet<>();
+        for (Path file : files.files()) {
+            names.add(FileTree.name(file));
+        }
+        // The peer's output could not be told apart for two files of one name.
+        if (names.size() < files.files().size()
+                || !files.isUnread()
+                || !List.of("", "unixfs").contains(params.format())
+                || params.shard()
+                || params.noCopy()
+                || params.progress()) {
+            return null;
+        }
+        ImportOptions options;
+        try {
+            options = UploadParams.importOptions(params);
+        } catch (ClusterException leftToThePeer) {
+            return null;
+        }
+        List<Cid> sample = ContentSample.of(files.walk(), options, params.attributes());
+        if (sample.isEmpty()) {
+            return null;
+        }
+        List<Path> paths = files.files().stream()
+                .map(file -> file.toAbsolutePath().normalize())
+                .toList();
+        HashCache cache = new HashCache(
+                files.options().hashCache(), cluster + paths + options + params.attributes(), InstantSource.system());
+        if (!files.options().rehash()) {
+            cache.load();
+        }
+        sample.addAll(cache.sample(ContentSample.MAX_LEAVES));
+        return new UploadPlan(files, params, sample, cache);
+    }
+
+    /** Blocks of the files and of their last upload. */
+    public List<Cid> sample() {
+        return List.copyOf(sample);
+    }
+
+    /** A body with all content. */
+    public StreamedBody streamed(UploadListener listener) {
+        unconfirmed.clear();
+        FileWalk walk = files.walk();
+        return new MultipartBody() {
+            @Override
+            void writeParts(ChunkedOutput out) throws IOException {
+                for (LocalFile file = local(walk::next); file != null; file = local(walk::next)) {
+                    writeFile(file, out);
+                }
+            }
+
+            private void writeFile(LocalFile file, ChunkedOutput out) throws IOException {
+                UUID key = cache.key(file);
+                try (InputStream content = Objects.requireNonNull(local(() -> file.open(listener::sent)))) {
+                    beginPart(file.entry(content), out);
+                    copy(content, out);
+                }
+                if (key != null && unconfirmed.size() < MAX_UNCONFIRMED) {
+                    unconfirmed.put(file.path(), key);
+                }
+            }
+        };
+    }
+
+    /** Looks the cached files up, and returns a body without the blocks that the cluster has. */
+    public StreamedBody incremental(Function<List<Cid>, FoundBlocks> lookUp, UploadListener listener)
+            throws IOException {
+        unconfirmed.clear();
+        if (!cache.isEmpty()) {
+            new CachedFileCheck(cache, lookUp, listener).run(files.walk());
+        }
+        return new IncrementalBody(files.walk(), params, cache, lookUp, listener);
+    }
+
+    /** Takes a line of the peer's output. That of a published name has no size, and is not about a path. */
+    public void added(AddOutput.Added line) {
+        Cid cid = line.cid();
+        if (cid != null && line.size() > 0) {
+            cache.put(unconfirmed.remove(line.name()), cid, line.size());
+        }
+    }
+
+    /** Saves the cache. */
+    @Override
+    public void close() {
+        cache.save();
+    }
+}
