@@ -14,6 +14,7 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -32,8 +33,10 @@ import org.pinion.spi.datastore.WriteBatch.Change;
 final class BlockWrites {
     /** On average in a batch. For smaller blocks the system calls cost more than RocksDB does. */
     private static final int MIN_APPENDED_BYTES = 16 << 10;
-    /** The most bytes that wait in RocksDB for a data disk. */
-    private static final long MAX_BACKLOG_BYTES = 256L << 20;
+    /** Once this many bytes wait in RocksDB for a data disk, writers keep pace with the mover. */
+    static final long THROTTLED_BACKLOG_BYTES = 256L << 20;
+
+    private static final Duration MAX_THROTTLE = Duration.ofSeconds(1);
 
     private final BlockFiles files;
     private final RocksStore rows;
@@ -72,11 +75,15 @@ final class BlockWrites {
                 && appendUnsynced(batch)) {
             return false;
         }
-        if (bytes > 0
-                && disks.usesDataDisks()
-                && usage.backlog() + bytes > Math.min(MAX_BACKLOG_BYTES, rows.availableBytes() / 4)) {
-            synchronized (writer) {
-                return appendSynced(batch, puts, durability);
+        if (bytes > 0 && disks.usesDataDisks()) {
+            // The alternative to waiting for a data disk here would be to fill the disk of the index.
+            if (usage.backlog() + bytes > rows.availableBytes() / 4) {
+                synchronized (writer) {
+                    return appendSynced(batch, puts, durability);
+                }
+            }
+            if (usage.backlog() + bytes > THROTTLED_BACKLOG_BYTES) {
+                usage.awaitMover(MAX_THROTTLE);
             }
         }
         boolean madeGarbage = commit(batch, Collections.emptyIterator(), durability);

@@ -13,6 +13,7 @@
  */
 package org.pinion.datastore.rocksdb;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,7 @@ final class DiskUsage {
     private final DiskSet disks;
     private final AtomicLong rowBytesWritten = new AtomicLong();
     private volatile long rowBytesMoved;
+    private volatile CountDownLatch nextMove = new CountDownLatch(1);
     private volatile boolean hasOldRows = true;
     private volatile long packBytes;
     private volatile long unknownPackBytes;
@@ -82,6 +86,21 @@ final class DiskUsage {
     /** Records up to which value of {@link #rowBytesWritten} the mover has got. */
     void setRowBytesMoved(long bytes) {
         rowBytesMoved = bytes;
+        CountDownLatch awaited = nextMove;
+        nextMove = new CountDownLatch(1);
+        awaited.countDown();
+    }
+
+    /** Waits for the mover's next step. After a timeout nobody waits for that step again, because its disk may hang. */
+    void awaitMover(Duration timeout) {
+        CountDownLatch awaited = nextMove;
+        try {
+            if (!awaited.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                awaited.countDown();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Whether RocksDB may have more blocks than the {@link #backlog}. */

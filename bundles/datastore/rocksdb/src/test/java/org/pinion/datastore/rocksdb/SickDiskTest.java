@@ -185,4 +185,20 @@ class SickDiskTest {
         test.assertHas(IntStream.of(3));
         assertThat(reads).hasValue(1);
     }
+
+    @Test
+    void smallBlocksDoNotWaitForAHungDiskBehindALargeBacklog() {
+        test.configure(new DiskSetting(sick.folder(), 0, false));
+        test.store.disks().usage().addRowBytes(BlockWrites.THROTTLED_BACKLOG_BYTES);
+        faults.fault = (access, path) -> faults.hang();
+
+        assertThat(CompletableFuture.runAsync(
+                        () -> IntStream.range(4, 64).forEach(i -> test.put(i, i + 1, Durability.LATER))))
+                .succeedsWithin(LIMIT);
+
+        test.assertHas(IntStream.range(4, 64));
+        assertRecovers();
+        assertThat(test.store.disks().usage().backlog()).isZero();
+        test.assertHas(IntStream.range(4, 64));
+    }
 }
