@@ -70,7 +70,18 @@ class TrashAndGcTest {
         cluster.awaitFreeSpace(holder, bytes -> bytes <= 10 * MEGABYTE);
     }
 
+    /** A metric from the moment before a collection would give the next pin to the other peer. */
+    private static void awaitHolderBelowHighWater() {
+        for (TestPeer peer : cluster.peers()) {
+            cluster.await(peer.name() + " sees space at the holder", () -> {
+                String usage = peer.get("/usage").body();
+                return usage.contains("\"available\":0") ? usage : "";
+            });
+        }
+    }
+
     private static Content add(String options) throws Exception {
+        awaitHolderBelowHighWater();
         Content content = cluster.add(asked, RANDOM, 50_000, 1, holder);
         assertThat(asked.post("/pins/" + content.cid() + "?replication-min=1&replication-max=1&" + options)
                         .status())
@@ -142,6 +153,7 @@ class TrashAndGcTest {
             assertThat(gcStatus(holder).path("watermark_percent").asInt()).isEqualTo(85);
 
             for (int i = 0; i < 3; i++) {
+                awaitHolderBelowHighWater();
                 Content passing = addOnce(holder, 6 * MEGABYTE);
                 cluster.awaitReplicated(passing);
                 assertThat(cluster.hasCopy(holder, passing)).isTrue();
@@ -182,6 +194,7 @@ class TrashAndGcTest {
 
     @Test
     void shardedContentComesBackWithItsShards() throws Exception {
+        awaitHolderBelowHighWater();
         byte[] bytes = new byte[1_500_000];
         RANDOM.nextBytes(bytes);
         Path file = Files.write(folder.resolve("large"), bytes);

@@ -251,7 +251,7 @@ public final class EmbeddedIpfs
                 network.routing(), settings.announcements(), this::repoOrNull, network::denylist, parts, executors);
         repairs = new DamageJobs(this::repoOrNull, parts, executors);
         push = new PushService(network, verified -> intake.store(verified, true), executors);
-        gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network, ticks), parts, executors);
+        gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network), parts, executors);
         LocalPins local = new LocalPinService(repos, pin -> pinAlone(pin, true, new CompletableFuture<>()));
         unreplicated = new UnreplicatedPins(local, parts, executors);
         isOpen = true;

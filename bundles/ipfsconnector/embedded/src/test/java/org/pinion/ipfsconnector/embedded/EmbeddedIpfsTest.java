@@ -110,6 +110,17 @@ class EmbeddedIpfsTest {
     }
 
     @Test
+    void informersMeasureAfterEveryGarbageCollection() throws Exception {
+        TestNode node = node("a");
+        AtomicInteger measured = new AtomicInteger();
+        node.services.put(InformerTrigger.class, measured::incrementAndGet);
+
+        node.collect();
+
+        assertThat(measured).hasValue(1);
+    }
+
+    @Test
     void portInUseNamesAddressAndSection() {
         network.busyPort = true;
         assertThatThrownBy(() -> node("a"))

@@ -31,7 +31,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.informer.InformerTicks;
+import org.pinion.spi.informer.InformerTrigger;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -51,12 +51,14 @@ public final class NodeGc implements AutoCloseable {
      *
      * @param repos returns null while the datastore is unavailable
      */
-    public record Node(Supplier<@Nullable NodeRepo> repos, IpfsNetwork network, InformerTicks ticks) {}
+    public record Node(Supplier<@Nullable NodeRepo> repos, IpfsNetwork network) {}
 
     public NodeGc(GcSettings settings, Node node, Parts parts, Executors executors) {
         Part<EventLog> events = parts.of(EventLog.class);
+        Part<InformerTrigger> informers = parts.of(InformerTrigger.class);
         lane = executors.lane("ipfsconnector.embedded.gc", 1024);
-        status = new GcStatus(settings, executors.clock(), event -> publish(events, event), () -> ended(node));
+        status = new GcStatus(
+                settings, executors.clock(), event -> publish(events, event), () -> ended(informers.now()));
         runner = new GcRunner(settings, node.network(), executors, lane, status, new AwaitedPins(parts));
         sources = new ReclaimableSources(parts);
         SpaceRequests requests = new SpaceRequests();
@@ -75,8 +77,11 @@ public final class NodeGc implements AutoCloseable {
         }
     }
 
-    private void ended(Node node) {
-        node.ticks().tick();
+    /** Until its next metrics, a peer that was at its high-water mark gets no new copies. */
+    private void ended(@Nullable InformerTrigger informers) {
+        if (informers != null) {
+            informers.measureSoon();
+        }
         job.wake();
     }
 
