@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.pinion.cluster.common.ContentRecipients;
+import org.pinion.cluster.common.ContentRecipientService;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -60,7 +60,7 @@ final class IpfsNodeDialer implements ProblemSource {
     private final Part<TrustPolicy> trust;
     private final Part<PeerNames> names;
     private final Part<IpfsConnector> connector;
-    private final ContentRecipients recipients;
+    private final ContentRecipientService recipients;
     private final LastingProblem apart;
     private final Part<PinTracker> tracker;
     private final Part<IpfsSwarm> swarm;
@@ -84,7 +84,7 @@ final class IpfsNodeDialer implements ProblemSource {
         trust = peer.part(TrustPolicy.class);
         names = peer.part(PeerNames.class);
         connector = peer.part(IpfsConnector.class);
-        recipients = new ContentRecipients(peer);
+        recipients = new ContentRecipientService(peer);
         apart = new LastingProblem("ipfs-apart", Duration.ZERO, peer.executors());
         tracker = peer.part(PinTracker.class);
         swarm = peer.part(IpfsSwarm.class);

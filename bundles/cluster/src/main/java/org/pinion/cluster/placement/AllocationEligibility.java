@@ -14,7 +14,7 @@
 package org.pinion.cluster.placement;
 
 import java.util.function.Predicate;
-import org.pinion.cluster.common.ContentRecipients;
+import org.pinion.cluster.common.ContentRecipientService;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.ClusterBoundary;
 import org.pinion.ipld.multiformats.PeerId;
@@ -26,11 +26,11 @@ import org.pinion.spi.part.Part;
 public final class AllocationEligibility {
     private final Part<TrustPolicy> trust;
     private final ClusterBoundary boundary;
-    private final ContentRecipients recipients;
+    private final ContentRecipientService recipients;
 
     public AllocationEligibility(LocalPeer peer) {
         trust = peer.part(TrustPolicy.class);
-        recipients = new ContentRecipients(peer);
+        recipients = new ContentRecipientService(peer);
         boundary = new ClusterBoundary(peer);
     }
 

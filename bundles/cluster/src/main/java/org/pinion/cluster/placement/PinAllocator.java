@@ -49,7 +49,7 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.toolkit.internal.ContentAccess;
+import org.pinion.toolkit.internal.ContentRecipients;
 import org.pinion.toolkit.internal.CopyCosts;
 
 /** Chooses the peers for a pin: gathers the candidates and their metrics, and lets the allocator rank them. Any thread. */
@@ -101,7 +101,7 @@ public final class PinAllocator implements Placement {
 
     void register(Registrations services) {
         services.add(Placement.class, this);
-        services.add(ContentAccess.class, eligibility::mayGetContent);
+        services.add(ContentRecipients.class, eligibility::mayGetContent);
     }
 
     @Override

@@ -26,8 +26,6 @@ import org.pinion.json.document.DocumentField;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.part.Part;
-import org.pinion.toolkit.internal.ContentAccess;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -55,9 +53,9 @@ final class BlockQueries {
     private BlockQueries() {}
 
     /** Offers this peer's blocks to the others. */
-    static void answer(ContentServices services, Part<ContentAccess> access) {
+    static void answer(ContentServices services) {
         services.queries().answerWithStream(BLOCK, (caller, request) -> {
-            if (!access.get().allows(caller)) {
+            if (!services.recipients().get().contains(caller)) {
                 throw new ClusterException(
                         ErrorCode.FORBIDDEN, "this cluster is private; set cluster.private on peer " + caller + " too");
             }

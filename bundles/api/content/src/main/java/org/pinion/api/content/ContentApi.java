@@ -47,7 +47,6 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Parts;
-import org.pinion.toolkit.internal.ContentAccess;
 
 /** The endpoints under {@code /content/} and {@code /resolve/}, and the query with which other peers read this peer's blocks. */
 @Component(
@@ -74,7 +73,7 @@ public final class ContentApi implements EndpointProvider {
         this.executors = executors;
         ContentServices services = ContentServices.of(secrets.peerId(), executors, parts);
         this.downloads = new BlockDownloads(services);
-        BlockQueries.answer(services, parts.of(ContentAccess.class));
+        BlockQueries.answer(services);
         ContentResolver resolver = new ReferenceResolver(downloads);
         parts.provide(ContentResolver.class, resolver);
         this.resolving = new ResolveEndpoints(resolver, services.contentNames());

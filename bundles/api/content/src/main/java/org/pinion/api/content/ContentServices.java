@@ -35,6 +35,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.internal.ContentRecipients;
 import org.pinion.toolkit.query.Queries;
 
 /**
@@ -53,6 +54,7 @@ record ContentServices(
         Queries queries,
         Part<PeerNames> names,
         Part<Peers> peers,
+        Part<ContentRecipients> recipients,
         ContentNames contentNames,
         Part<NameResolver> resolver) {
     static ContentServices of(PeerId self, Executors executors, Parts parts) {
@@ -68,6 +70,7 @@ record ContentServices(
                 new Queries(parts),
                 parts.of(PeerNames.class),
                 parts.of(Peers.class),
+                parts.of(ContentRecipients.class),
                 new ContentNames(parts),
                 parts.of(NameResolver.class));
     }

@@ -80,7 +80,7 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.state.PinIndexes;
-import org.pinion.toolkit.internal.ContentAccess;
+import org.pinion.toolkit.internal.ContentRecipients;
 
 /**
  * Three peers with the real content bundle over blockstores in memory. The first one has the real REST API on a socket, and
@@ -130,7 +130,7 @@ final class ReadingCluster implements AutoCloseable {
                 case "resolve" -> member((String) arguments[0]);
                 default -> "peer" + peers.indexOf(peer((PeerId) arguments[0]));
             }));
-            services.put(ContentAccess.class, caller -> !isPrivate);
+            services.put(ContentRecipients.class, caller -> !isPrivate);
             services.put(PeerQueries.class, new Queries());
             api = new ContentApi(services.context(), secrets(id), executors);
         }

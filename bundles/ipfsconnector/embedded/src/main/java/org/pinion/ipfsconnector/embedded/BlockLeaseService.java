@@ -27,7 +27,7 @@ import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.internal.BlockLeaseProtocol;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retain;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retained;
-import org.pinion.toolkit.internal.ContentAccess;
+import org.pinion.toolkit.internal.ContentRecipients;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -37,7 +37,7 @@ final class BlockLeaseService implements AutoCloseable {
 
     private final CurrentRepo repos;
     private final Guards guards;
-    private final Part<ContentAccess> access;
+    private final Part<ContentRecipients> recipients;
     private final Lane timer;
     private final Workers workers;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -45,7 +45,7 @@ final class BlockLeaseService implements AutoCloseable {
     BlockLeaseService(CurrentRepo repos, Guards guards, Parts parts, Executors executors) {
         this.repos = repos;
         this.guards = guards;
-        access = parts.of(ContentAccess.class);
+        recipients = parts.of(ContentRecipients.class);
         timer = executors.lane("ipfsconnector.embedded.leases", 1);
         workers = executors.workers("ipfsconnector.embedded.lease-expiry", 1, 1);
         Queries queries = new Queries(parts);
@@ -57,7 +57,7 @@ final class BlockLeaseService implements AutoCloseable {
     }
 
     private Retained retain(PeerId caller, Retain request) {
-        boolean allowed = access.get().allows(caller);
+        boolean allowed = recipients.get().contains(caller);
         Denylist denylist = guards.denylist();
         try {
             return repos.get()

@@ -27,7 +27,7 @@ import org.pinion.libp2p.api.Peerstore;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.TrustPolicy;
 
-class ContentRecipientsTest {
+class ContentRecipientServiceTest {
     private static final PeerId MEMBER = TrackerFakes.peer(2);
     private static final PeerId PUBLIC_MEMBER = TrackerFakes.peer(3);
     private static final PeerId UNTRUSTED = TrackerFakes.peer(4);
@@ -39,11 +39,13 @@ class ContentRecipientsTest {
                 Peerstore.class,
                 Map.of(
                         "protocols",
-                        of -> of[0].equals(PUBLIC_MEMBER) ? Set.of() : Set.of(ContentRecipients.PRIVATE_PROTOCOL)));
+                        of -> of[0].equals(PUBLIC_MEMBER)
+                                ? Set.of()
+                                : Set.of(ContentRecipientService.PRIVATE_PROTOCOL)));
         fakes.host(stub(Host.class, Map.of("peerstore", none -> peers)));
         fakes.services.put(
                 TrustPolicy.class, stub(TrustPolicy.class, Map.of("isTrusted", of -> !of[0].equals(UNTRUSTED))));
-        ContentRecipients recipients = new ContentRecipients(fakes.peer);
+        ContentRecipientService recipients = new ContentRecipientService(fakes.peer);
         List<PeerId> all = List.of(fakes.peer.id(), MEMBER, PUBLIC_MEMBER, UNTRUSTED);
         assertThat(all).allMatch(recipients::contains);
 

@@ -18,7 +18,7 @@ import org.pinion.ipld.multiformats.PeerId;
 
 /** Tells which peers may get content, which in a private cluster not every trusted peer may. Any thread; never blocks. */
 @ProviderType
-public interface ContentAccess {
+public interface ContentRecipients {
     /** Whether this peer may send blocks to that one. */
-    boolean allows(PeerId peer);
+    boolean contains(PeerId peer);
 }

@@ -18,9 +18,10 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.ContentRecipients;
 
 /** Decides which peers a private cluster gives content to. Any thread; never blocks. */
-public final class ContentRecipients {
+public final class ContentRecipientService implements ContentRecipients {
     /** A peer lists this protocol while its {@code cluster.private} is set. It has no messages. */
     public static final String PRIVATE_PROTOCOL = "/pinion/private/1.0.0";
 
@@ -29,14 +30,14 @@ public final class ContentRecipients {
     private final Part<TrustPolicy> trust;
     private final Part<Host> host;
 
-    public ContentRecipients(LocalPeer peer) {
+    public ContentRecipientService(LocalPeer peer) {
         self = peer.id();
         config = peer.part(ClusterConfig.class);
         trust = peer.part(TrustPolicy.class);
         host = peer.host();
     }
 
-    /** Whether a peer may get content under this peer's settings. */
+    @Override
     public boolean contains(PeerId peer) {
         ClusterConfig own = config.now();
         return (own != null && !own.isPrivate()) || peer.equals(self) || keepsContentPrivate(peer);
