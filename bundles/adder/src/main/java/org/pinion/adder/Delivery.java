@@ -38,8 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends blocks to several peers at once. The slowest that the minimum needs sets the pace, but one that stalls the others is dropped.
- * The first
- * megabytes are kept until every peer has stored them, so that the next best peer can replace one that is full or
+ * The first megabytes are kept until every peer has stored them, so that the next best peer can replace one that is full or
  * unreachable. A peer that fails later is dropped, and its replacement fetches the blocks when it pins. The delivery
  * fails when no peer has every block. For one thread.
  */

@@ -17,6 +17,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.pinion.json.document.Documents;
+import org.pinion.json.model.content.BlockLookup;
+import org.pinion.json.model.content.FoundBlocks;
 import org.pinion.spi.flow.Cursor;
 
 /**
@@ -48,6 +51,19 @@ public final class ContentCalls {
     /** The same calls with another limit for the peer's search for each block, from 1 s to 10 min; the default is 30 s. */
     public ContentCalls withBlockTimeout(Duration timeout) {
         return new ContentCalls(http, timeout);
+    }
+
+    /** Tells which of at most {@link BlockLookup#MAX_BLOCKS} blocks the cluster has. An add of local files does this by itself. */
+    public FoundBlocks lookUp(BlockLookup request) {
+        FoundBlocks found = supported(
+                () -> http.post("/add/lookup", Documents.toJson(request), in -> in.document(FoundBlocks.class)));
+        int asked = request.blocks().size();
+        if (found.blocks().size() > asked || found.blocks().isEmpty() != (asked == 0)) {
+            throw new ApiException(
+                    500,
+                    "a lookup of " + asked + " blocks has " + found.blocks().size() + " results");
+        }
+        return found;
     }
 
     /** Describes a target. */

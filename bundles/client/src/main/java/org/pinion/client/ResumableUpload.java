@@ -37,7 +37,6 @@ import org.pinion.common.Waits;
 import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.json.document.Documents;
 import org.pinion.json.model.content.BlockLookup;
 import org.pinion.json.model.content.FoundBlocks;
 import org.pinion.spi.adder.AddOutput;
@@ -179,17 +178,7 @@ final class ResumableUpload {
     }
 
     private FoundBlocks lookUp(String upload, List<PeerId> peers, List<Cid> blocks) {
-        FoundBlocks found = http.post(
-                "/add/lookup",
-                Documents.toJson(new BlockLookup(upload, peers, blocks)),
-                in -> in.document(FoundBlocks.class));
-        if (found.blocks().size() > blocks.size() || found.blocks().isEmpty() != blocks.isEmpty()) {
-            throw new ApiException(
-                    500,
-                    "a lookup of " + blocks.size() + " blocks has "
-                            + found.blocks().size() + " results");
-        }
-        return found;
+        return new ContentCalls(http).lookUp(new BlockLookup(upload, peers, blocks));
     }
 
     /** A peer that is stopping ends an add with an error like any other, but then no longer answers. */

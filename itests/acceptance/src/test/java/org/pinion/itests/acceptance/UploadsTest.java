@@ -257,4 +257,19 @@ class UploadsTest {
         assertThat(Files.readAttributes(folder.resolve("copy/run.sh"), "unix:mode,lastModifiedTime"))
                 .containsValues(0100750, time);
     }
+
+    @Test
+    void aPublishSendsOnlyWhatHasChanged() throws Exception {
+        Path video = write("site/video", 5 * MEGABYTE);
+        ctl("publish --name uploads", video.getParent()).expectSuccess();
+        Files.writeString(folder.resolve("site/index.html"), "new");
+        link.takeSentBytes();
+
+        ctl("publish --name uploads", video.getParent()).expectSuccess();
+
+        assertThat(link.takeSentBytes()).isLessThan(50_000);
+        ctl("get -o " + folder.resolve("copy"), "uploads").expectSuccess();
+        assertThat(folder.resolve("copy/index.html")).hasContent("new");
+        assertThat(folder.resolve("copy/video")).hasSameBinaryContentAs(video);
+    }
 }

@@ -56,6 +56,8 @@ class ClientCoverageTest {
             "Pin (merge|report)",
             "StartRebalance (plan|moves)",
             "Events Last-Event-ID",
+            // The client adds these once a lookup has found blocks, which UploadsTest covers.
+            "NameUpload (format|user-allocations)",
             // These are for browsers and terminals.
             "Content(Cat|Tar|Car) filename",
             ".* ask");

@@ -31,6 +31,7 @@ class CompletionSourcesTest {
 
     /** New names, addresses, numbers and text to search for. */
     private static final List<String> FREE_TEXT = List.of(
+            "add --stdin-name",
             "follows add <name>",
             "import kubo <address>",
             "import pinning-service <url>",
