@@ -13,8 +13,6 @@
  */
 package org.pinion.ipld.multiformats;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -68,7 +66,7 @@ public final class Hashes {
         addJdk("sha3-384", 0x15, "SHA3-384");
         addJdk("sha3-512", 0x14, "SHA3-512");
         BY_NAME.put("sha3", byCodeOrThrow(0x14));
-        add("dbl-sha2-256", 0x56, () -> new JdkHasher(0x56, jdkDigest("SHA-256"), true));
+        add("dbl-sha2-256", 0x56, () -> new JdkHasher(0x56, JdkHasher.digestOf("SHA-256"), true));
         add("keccak-224", 0x1a, () -> BouncyHasher.keccak(0x1a, 224));
         add("keccak-256", 0x1b, () -> BouncyHasher.keccak(0x1b, 256));
         add("keccak-384", 0x1c, () -> BouncyHasher.keccak(0x1c, 384));
@@ -171,14 +169,6 @@ public final class Hashes {
         return Collections.unmodifiableSet(BY_NAME.keySet());
     }
 
-    static MessageDigest jdkDigest(String algorithm) {
-        try {
-            return MessageDigest.getInstance(algorithm);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no " + algorithm, e);
-        }
-    }
-
     private static Function byCodeOrThrow(long code) {
         Function function = BY_CODE.get(code);
         if (function == null) {
@@ -188,7 +178,7 @@ public final class Hashes {
     }
 
     private static void addJdk(String name, long code, String algorithm) {
-        add(name, code, () -> new JdkHasher(code, jdkDigest(algorithm), false));
+        add(name, code, () -> new JdkHasher(code, JdkHasher.digestOf(algorithm), false));
     }
 
     private static void add(String name, long code, Supplier<Hasher> hashers) {

@@ -15,6 +15,7 @@ package org.pinion.ipld.multiformats;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
 /** A hash function of the JDK, which has processor support for SHA-1 and SHA-2. */
 final class JdkHasher implements Hasher {
@@ -42,5 +43,13 @@ final class JdkHasher implements Hasher {
     public Multihash digest() {
         byte[] result = digest.digest();
         return Multihash.of(code, twice ? digest.digest(result) : result);
+    }
+
+    static MessageDigest digestOf(String algorithm) {
+        try {
+            return MessageDigest.getInstance(algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java has no " + algorithm, e);
+        }
     }
 }

@@ -138,13 +138,13 @@ public final class Multihash implements Comparable<Multihash> {
         try {
             return (MessageDigest) Pristine.SHA_256.clone();
         } catch (CloneNotSupportedException ofAnotherProvider) {
-            return Hashes.jdkDigest("SHA-256");
+            return JdkHasher.digestOf("SHA-256");
         }
     }
 
     /** Made at the first use: most commands hash nothing. */
     private static final class Pristine {
-        static final MessageDigest SHA_256 = Hashes.jdkDigest("SHA-256");
+        static final MessageDigest SHA_256 = JdkHasher.digestOf("SHA-256");
     }
 
     private static Multihash sha256(MessageDigest digest) {

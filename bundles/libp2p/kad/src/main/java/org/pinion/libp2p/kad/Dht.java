@@ -155,7 +155,9 @@ final class Dht implements Search.World, Announcer.World {
 
     /** The peers nearest to a key that answer. */
     CompletableFuture<List<PeerId>> search(byte[] key) {
-        return explore(key, peer -> {}).thenApply(Neighbourhood::responsive);
+        return table.size() == 0
+                ? CompletableFuture.completedFuture(List.of())
+                : explore(key, peer -> {}).thenApply(Neighbourhood::responsive);
     }
 
     @Override
