@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.pinion.json.document.Documents;
 import org.pinion.json.model.content.BlockLookup;
 import org.pinion.json.model.content.FoundBlocks;
 import org.pinion.spi.flow.Cursor;
@@ -55,8 +54,8 @@ public final class ContentCalls {
 
     /** Tells which of at most {@link BlockLookup#MAX_BLOCKS} blocks the cluster has. An add of local files does this by itself. */
     public FoundBlocks lookUp(BlockLookup request) {
-        FoundBlocks found = supported(
-                () -> http.post("/add/lookup", Documents.toJson(request), in -> in.document(FoundBlocks.class)));
+        FoundBlocks found =
+                supported(() -> http.post("/add/lookup", LookupRecords.request(request), LookupRecords::response));
         int asked = request.blocks().size();
         if (found.blocks().size() > asked || found.blocks().isEmpty() != (asked == 0)) {
             throw new ApiException(

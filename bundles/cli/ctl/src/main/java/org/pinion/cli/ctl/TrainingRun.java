@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The run behind the class archive: the start script calls it in the background at the first use, with the virtual machine
@@ -67,6 +69,8 @@ public final class TrainingRun {
             "{\"cid\":\"" + CID + "\",\"type\":\"directory\",\"size\":1}\n",
             "/content/tree",
             ".",
+            "/add/lookup",
+            "{\"blocks\":[{\"present\":true}],\"peers\":[{\"peer\":\"" + PEER + "\",\"blocks\":1}]}\n",
             "/add",
             "{\"name\":\"a\",\"cid\":\"" + CID + "\",\"size\":1}\n");
 
@@ -77,12 +81,16 @@ public final class TrainingRun {
         PrintStream out = Main.utf8(FileDescriptor.out);
         PrintStream err = Main.utf8(FileDescriptor.err);
         Path file = Files.createTempFile("pinion", "training");
+        Path large = Files.write(Files.createTempFile("pinion", "training"), new byte[4 << 20]);
         Path directory = Files.createTempDirectory("pinion");
         Path contexts = directory.resolve("contexts.json");
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-            Thread thread = new Thread(() -> serve(server), "training");
-            thread.setDaemon(true);
-            thread.start();
+            // An upload looks blocks up on a second connection.
+            for (int i = 0; i < 2; i++) {
+                Thread thread = new Thread(() -> serve(server), "training");
+                thread.setDaemon(true);
+                thread.start();
+            }
             String host = "/ip4/127.0.0.1/tcp/" + server.getLocalPort();
             Clock clock = Clock.systemUTC();
             Terminal terminal = Terminal.of(null, Map.of());
@@ -100,6 +108,7 @@ public final class TrainingRun {
                     List.of("--enc", "json", "status"),
                     List.of("--enc", "table", "status"),
                     List.of("add", file.toString()),
+                    List.of("add", large.toString()),
                     List.of("get", "-o", directory.toString(), CID),
                     List.of("pin", "ls", "none"),
                     List.of("users", "ls"),
@@ -122,6 +131,7 @@ public final class TrainingRun {
             Files.deleteIfExists(contexts);
             Files.deleteIfExists(Path.of(contexts + ".lock"));
             Files.delete(file);
+            Files.delete(large);
             Files.delete(directory);
         }
         System.exit(0);
@@ -149,9 +159,11 @@ public final class TrainingRun {
             }
             head.append((char) next);
         }
+        Matcher length = Pattern.compile("Content-Length: (\\d+)").matcher(head);
+        in.skipNBytes(length.find() ? Long.parseLong(length.group(1)) : 0);
         String path = head.toString().split(" ", 3)[1];
         String first = path.replaceFirst("(?<=.)(?<!^/content)[/?].*", "");
-        String body = path.startsWith("/pins/ipfs") ? PIN : ANSWERS.getOrDefault(first, "");
+        String body = path.startsWith("/pins/ipfs") ? PIN : ANSWERS.getOrDefault(path, ANSWERS.getOrDefault(first, ""));
         String answer = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n"
                 + "Trailer: X-Stream-Error\r\nConnection: close\r\n\r\n" + Integer.toHexString(body.length()) + "\r\n"
                 + body + "\r\n0\r\nX-Stream-Error: \r\n\r\n";
