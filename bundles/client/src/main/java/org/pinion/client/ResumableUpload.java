@@ -145,6 +145,10 @@ final class ResumableUpload {
             return;
         }
         String preferred = params.local() || !params.pin().userAllocations().isEmpty() ? "" : preferredHolders(sample);
+        if (!plan.isPartlyPresent(sample)) {
+            request.send(target -> with(target, "user-allocations", preferred), plan.streamed(progress), once);
+            return;
+        }
         try {
             request.send(
                     target -> with(with(target, "format", UploadParams.INCREMENTAL), "user-allocations", preferred),

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.add.FileTree;
 import org.pinion.client.add.FileWalk;
@@ -50,6 +51,7 @@ public final class UploadPlan implements AutoCloseable {
     private final FileTree files;
     private final AddParams params;
     private final List<Cid> sample;
+    private final int leaves;
     private final HashCache cache;
 
     /** The keys of the streamed files whose CIDs the peer has yet to report, by path. */
@@ -58,7 +60,9 @@ public final class UploadPlan implements AutoCloseable {
     private UploadPlan(FileTree files, AddParams params, List<Cid> sample, HashCache cache) {
         this.files = files;
         this.params = params;
-        this.sample = sample;
+        leaves = sample.size();
+        this.sample = Stream.concat(sample.stream(), cache.sample(ContentSample.MAX_LEAVES).stream())
+                .toList();
         this.cache = cache;
     }
 
@@ -99,13 +103,17 @@ public final class UploadPlan implements AutoCloseable {
         if (!files.options().rehash()) {
             cache.load();
         }
-        sample.addAll(cache.sample(ContentSample.MAX_LEAVES));
         return new UploadPlan(files, params, sample, cache);
     }
 
     /** Blocks of the files and of their last upload. */
     public List<Cid> sample() {
-        return List.copyOf(sample);
+        return sample;
+    }
+
+    /** Whether the cluster has a part of the files as they are now, and not merely their last upload. */
+    public boolean isPartlyPresent(FoundBlocks ofSample) {
+        return ofSample.blocks().stream().limit(leaves).anyMatch(FoundBlocks.Result::present);
     }
 
     /** A body with all content. */
