@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.events.MemoryEventLog;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.model.content.FoundBlocks;
 import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.config.ClusterConfig;
@@ -50,6 +51,7 @@ import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.UnderReplicatedPins;
+import org.pinion.toolkit.internal.UploadLookups;
 
 /** A client that openapi-python-client generates from the OpenAPI document calls every operation. */
 class GeneratedClientTest {
@@ -102,6 +104,9 @@ class GeneratedClientTest {
         api.services.put(
                 PeerRemoval.class, (peer, force) -> Cursor.of(List.of(new PeerRemoval.Progress(1, 0, 0, true))));
         api.services.put(ClusterConfig.class, GeneratedClientTest::settings);
+        api.services.put(
+                UploadLookups.class,
+                (caller, lookup) -> new FoundBlocks(List.of(new FoundBlocks.Result(true, lookup.blocks())), List.of()));
         api.services.put(PeerNames.class, new NoMembers());
         api.services.put(UnderReplicatedPins.class, new UnderReplicatedPins() {
             @Override

@@ -72,6 +72,7 @@ for space in ("ipfs", "ipns", "ipld"):
 
 files = models.AddBody(file=[upload("one", "a.txt"), upload("two", "b.txt")])
 assert [added.name for added in lines(models.AddedOutput, call("add", body=files))] == ["a.txt", "b.txt"]
+assert call("add_lookup", body=models.AddLookupBody(upload="", peers=[], blocks=[one])).blocks[0].links == [one]
 
 assert len(lines(models.ID, call("peers"))) == 2
 assert call("peer_add", body=models.PeerAdd(peer)).id
