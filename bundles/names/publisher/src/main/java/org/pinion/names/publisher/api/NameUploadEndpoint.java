@@ -99,8 +99,8 @@ public final class NameUploadEndpoint implements EndpointProvider {
                                 "The format of the parts, as for /add"),
                         Parameter.query(
                                 "user-allocations",
-                                ApiSchema.STRING,
-                                "The IDs of the peers to prefer, separated by commas"))
+                                ApiSchema.STRING.with("format", "peers"),
+                                "Preferred peers, separated by commas"))
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Documents.lines(NameUpload.class))
                 .jsonOf(NameUploadEndpoint::upload));
