@@ -36,6 +36,9 @@ final class BlockWrites {
     /** Once this many bytes wait in RocksDB for a data disk, writers keep pace with the mover. */
     static final long THROTTLED_BACKLOG_BYTES = 256L << 20;
 
+    /** Bounds what a lost index costs if the mover is so slow that writers stop waiting for it. */
+    static final long MAX_BACKLOG_BYTES = 2 * THROTTLED_BACKLOG_BYTES;
+
     private static final Duration MAX_THROTTLE = Duration.ofSeconds(1);
 
     private final BlockFiles files;
@@ -77,7 +80,7 @@ final class BlockWrites {
         }
         if (bytes > 0 && disks.usesDataDisks()) {
             // The alternative to waiting for a data disk here would be to fill the disk of the index.
-            if (usage.backlog() + bytes > rows.availableBytes() / 4) {
+            if (usage.backlog() + bytes > Math.min(MAX_BACKLOG_BYTES, rows.availableBytes() / 4)) {
                 synchronized (writer) {
                     return appendSynced(batch, puts, durability);
                 }

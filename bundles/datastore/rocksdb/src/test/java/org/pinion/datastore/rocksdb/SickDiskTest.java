@@ -201,4 +201,15 @@ class SickDiskTest {
         assertThat(test.store.disks().usage().backlog()).isZero();
         test.assertHas(IntStream.range(4, 64));
     }
+
+    @Test
+    void writersThatOutrunTheMoverDoNotGrowTheBacklogPastItsLimit() {
+        DiskUsage usage = test.store.disks().usage();
+        usage.addRowBytes(BlockWrites.MAX_BACKLOG_BYTES - usage.backlog());
+
+        IntStream.range(4, 16).forEach(i -> test.put(i, i + 1, Durability.LATER));
+
+        assertThat(usage.backlog()).isEqualTo(BlockWrites.MAX_BACKLOG_BYTES);
+        test.assertHas(IntStream.range(0, 16));
+    }
 }
