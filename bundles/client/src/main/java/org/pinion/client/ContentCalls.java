@@ -55,7 +55,7 @@ public final class ContentCalls {
     /** Tells which of at most {@link BlockLookup#MAX_BLOCKS} blocks the cluster has. An add of local files does this by itself. */
     public FoundBlocks lookUp(BlockLookup request) {
         FoundBlocks found =
-                supported(() -> http.post("/add/lookup", LookupRecords.request(request), LookupRecords::response));
+                supported("look up blocks", "upload all of the content", () -> http.post("/add/lookup", LookupRecords.request(request), LookupRecords::response));
         int asked = request.blocks().size();
         if (found.blocks().size() > asked || found.blocks().isEmpty() != (asked == 0)) {
             throw new ApiException(
@@ -156,14 +156,18 @@ public final class ContentCalls {
     }
 
     private static <T> T supported(Supplier<T> request) {
+        return supported("read content", "use the gateway of its IPFS node", request);
+    }
+
+    private static <T> T supported(String action, String alternative, Supplier<T> request) {
         try {
             return request.get();
         } catch (ApiException e) {
             if (e.isUnknownRoute()) {
                 throw new ApiException(
                         501,
-                        "this peer cannot read content: it runs IPFS Cluster or an older Pinion, or is still starting;"
-                                + " ask a current Pinion peer, or use the gateway of its IPFS node");
+                        "this peer cannot " + action + ": it runs IPFS Cluster or an older Pinion, or is still starting;"
+                                + " ask a current Pinion peer, or " + alternative);
             }
             throw e;
         }

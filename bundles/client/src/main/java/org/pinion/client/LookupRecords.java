@@ -26,7 +26,7 @@ import org.pinion.json.GoJson;
 import org.pinion.json.model.content.BlockLookup;
 import org.pinion.json.model.content.FoundBlocks;
 
-/** The JSON of block lookups. Starting the mapper of documents would add a second to every upload of ipfs-cluster-ctl. */
+/** The JSON of block lookups. It spares every upload of ipfs-cluster-ctl the start of the reflective mapper of documents. */
 final class LookupRecords {
     private LookupRecords() {}
 

@@ -140,12 +140,10 @@ final class ResumableUpload {
         };
         List<PeerId> peers =
                 sample.peers().stream().map(FoundBlocks.Holder::peer).toList();
-        if (peers.isEmpty() || !mayRefer) {
-            request.send(UnaryOperator.identity(), plan.streamed(progress), once);
-            return;
-        }
-        String preferred = params.local() || !params.pin().userAllocations().isEmpty() ? "" : preferredHolders(sample);
-        if (!plan.isPartlyPresent(sample)) {
+        boolean hasHolders = mayRefer && !peers.isEmpty();
+        boolean isPlaced = params.local() || !params.pin().userAllocations().isEmpty();
+        String preferred = hasHolders && !isPlaced ? preferredHolders(sample) : "";
+        if (!hasHolders || !plan.isPartlyPresent(sample)) {
             request.send(target -> with(target, "user-allocations", preferred), plan.streamed(progress), once);
             return;
         }

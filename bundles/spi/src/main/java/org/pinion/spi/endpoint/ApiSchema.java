@@ -57,6 +57,8 @@ public record ApiSchema(String name, Map<String, Object> keywords) {
     /** A parameter that takes the name or the ID of a peer. The handler gets the ID. */
     public static final ApiSchema PEER = STRING.with("format", "peer");
 
+    /** A parameter that takes names or IDs of peers, separated by commas. The handler gets the IDs. */
+    public static final ApiSchema PEERS = STRING.with("format", "peers");
     /** A parameter that takes the name of a user, which commands can complete. */
     public static final ApiSchema USER = STRING.with("format", "user");
 

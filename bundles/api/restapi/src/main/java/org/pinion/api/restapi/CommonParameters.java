@@ -43,7 +43,7 @@ final class CommonParameters {
             query("replication-min", INTEGER, "The minimum number of replicas; 0 = default, -1 = every peer"),
             query("replication-max", INTEGER, "The maximum number of replicas; 0 = default, -1 = every peer"),
             query("shard-size", INTEGER.with("minimum", 0), "The size of a shard in bytes"),
-            query("user-allocations", ReferenceBinder.PEERS, "Preferred peers, separated by commas"),
+            query("user-allocations", ApiSchema.PEERS, "Preferred peers, separated by commas"),
             query("require", STRING, "Only peers with TAG=VALUE or peer=NAME, separated by commas (Pinion)"),
             query("exclude", STRING, "No peers with TAG=VALUE or peer=NAME, separated by commas (Pinion)"),
             query("spread", STRING, "The tag to spread the copies over (Pinion)"),

@@ -38,9 +38,6 @@ import org.pinion.spi.query.PeerNames;
 
 /** Resolves the parameters that are declared as {@link ApiSchema#CID} or {@link ApiSchema#PEER} before their handler runs. */
 final class ReferenceBinder {
-    /** Peers, separated by commas. */
-    static final ApiSchema PEERS = ApiSchema.STRING.with("format", "peers");
-
     private static final Set<String> FORMATS = Set.of("cid", "peer", "peers");
 
     private final Part<ContentResolver> content;

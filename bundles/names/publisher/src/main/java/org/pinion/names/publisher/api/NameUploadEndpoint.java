@@ -99,7 +99,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
                                 "The format of the parts, as for /add"),
                         Parameter.query(
                                 "user-allocations",
-                                ApiSchema.STRING.with("format", "peers"),
+                                ApiSchema.PEERS,
                                 "Preferred peers, separated by commas"))
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Documents.lines(NameUpload.class))
