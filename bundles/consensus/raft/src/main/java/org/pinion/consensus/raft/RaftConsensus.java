@@ -71,6 +71,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.observations.Figure;
@@ -109,6 +110,7 @@ public final class RaftConsensus extends StoredRecords
         implements Consensus, ConditionalConsensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration MAX_START_WAIT = Duration.ofSeconds(5);
 
     private final PeerId self;
     private final Host host;
@@ -317,7 +319,27 @@ public final class RaftConsensus extends StoredRecords
 
     private <T> CompletionStage<T> withNode(Function<RaftNode, CompletionStage<T>> task) {
         RaftNode running = node;
-        return running == null || closed ? CompletableFuture.failedFuture(RaftNode.notRunning()) : task.apply(running);
+        if (closed) {
+            return CompletableFuture.failedFuture(RaftNode.notRunning());
+        }
+        return running == null ? startedNode().thenCompose(task) : task.apply(running);
+    }
+
+    /** The lane starts the engine, so a write that arrives during a swap waits there instead of being refused. */
+    private CompletionStage<RaftNode> startedNode() {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        try {
+            lane.execute(() -> turn.complete(null));
+        } catch (RejectedExecutionException fullOrClosed) {
+            turn.complete(null);
+        }
+        return ThreadClock.current().completeOnTimeout(turn, MAX_START_WAIT).thenApply(over -> {
+            RaftNode running = node;
+            if (running == null || closed) {
+                throw RaftNode.notRunning();
+            }
+            return running;
+        });
     }
 
     @Override

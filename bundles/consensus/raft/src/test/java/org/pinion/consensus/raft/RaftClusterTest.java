@@ -211,4 +211,14 @@ class RaftClusterTest {
                 .hasMessageContainingAll("only a reachable peer that runs raft", "no response from " + nobody);
         assertThat(alone.consensus().peers()).containsExactly(alone.id());
     }
+
+    @Test
+    void aWriteThatArrivesWhileTheEngineStartsIsCommitted() {
+        cluster.start("a").close();
+
+        TestPeer restarted = cluster.startWithoutWaiting("a");
+        pin(restarted, 1);
+
+        assertThat(restarted.pins().contains(cid(1))).isTrue();
+    }
 }
