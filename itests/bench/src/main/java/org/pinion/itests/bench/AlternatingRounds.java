@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pinion.itests.bench.SideBySide.Work;
 
 /**
@@ -38,7 +40,7 @@ final class AlternatingRounds {
     /** Short rounds vary most, so they are repeated even when the run is late. */
     private static final int MIN_ROW_SECONDS = 15;
 
-    private static final String FORMAT = "| %-46s | %-9s | %-6s | %9s | %7s | %7s | %10s | %9s | %10s | %6s |";
+    private static final String FORMAT = "| %-46s | %-9s | %-6s | %9s | %7s | %7s | %10s | %9s | %10s | %6s | %13s |";
 
     /** What is compared. */
     enum Side {
@@ -82,7 +84,8 @@ final class AlternatingRounds {
                 "other:ref.",
                 "this:ref.",
                 "this:other",
-                "rounds");
+                "rounds",
+                "spread, %");
         System.out.println(names);
         System.out.println(names.replaceAll("[^|]", "-"));
     }
@@ -184,6 +187,16 @@ final class AlternatingRounds {
                 number(work.ratio(other, reference)),
                 number(work.ratio(own, reference)),
                 number(work.ratio(own, other)),
-                rounds));
+                rounds,
+                Stream.of(Side.values())
+                        .filter(figures::containsKey)
+                        .map(side -> spread(figures.get(side)))
+                        .collect(Collectors.joining("; "))));
+    }
+
+    /** The range of the rounds in percent of their median. */
+    private static String spread(List<Double> values) {
+        return Long.toString(
+                Math.round(100 * (Collections.max(values) - Collections.min(values)) / Bench.median(values)));
     }
 }

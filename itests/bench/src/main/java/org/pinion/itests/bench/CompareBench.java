@@ -109,8 +109,8 @@ final class CompareBench {
             int leader = cluster.leader().apiPort();
             String when = "Raft, just started";
             return concat(
-                    CompareTurns.pins(client, when, leader, 1, 300, cluster.apiPorts()),
-                    CompareTurns.pins(client, when, leader, CLIENTS, 1_500, cluster.apiPorts()));
+                    CompareTurns.pins(client, when, leader, 1, 300, cluster.peers()),
+                    CompareTurns.pins(client, when, leader, CLIENTS, 1_500, cluster.peers()));
         }
     }
 

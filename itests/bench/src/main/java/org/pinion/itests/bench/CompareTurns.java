@@ -53,19 +53,28 @@ final class CompareTurns {
         return Math.max(1, full * Integer.getInteger("compare.percent", 100) / 100);
     }
 
-    /** Acknowledged and completed pins; {@code peers} are the API ports of all peers that pin them. */
-    static List<Figure> pins(PinClient client, String when, int port, int clients, int count, List<Integer> peers)
+    /** Acknowledged and completed pins; {@code peers} are all that pin them, and their CPU time does not include Kubo's. */
+    static List<Figure> pins(PinClient client, String when, int port, int clients, int count, List<Peer> peers)
             throws IOException, InterruptedException {
-        PinRates rates = client.pin(port, clients, scaled(count), peers);
+        double before = cpuSeconds(peers);
+        PinRates rates = client.pin(
+                port, clients, scaled(count), peers.stream().map(Peer::apiPort).toList());
         String what = when + ", " + clients + (clients == 1 ? " client" : " clients");
         return List.of(
                 new Figure("acknowledged, " + what, "pins/s", rates.acknowledged()),
-                new Figure("completed, " + what, "pins/s", rates.completed()));
+                new Figure("completed, " + what, "pins/s", rates.completed()),
+                new Figure("CPU a pin, " + what, "ms", (cpuSeconds(peers) - before) * 1000 / scaled(count)));
+    }
+
+    private static double cpuSeconds(List<Peer> peers) {
+        return peers.stream()
+                .mapToDouble(peer -> ProcessUse.cpuSeconds(peer.pid()))
+                .sum();
     }
 
     List<Figure> pins(String when, int clients, int count) throws IOException, InterruptedException {
         int port = cluster.firstPeer().apiPort();
-        return pins(client, when, port, clients, count, List.of(port));
+        return pins(client, when, port, clients, count, List.of(cluster.firstPeer()));
     }
 
     /** The reference has no JIT compiler, so one pass is enough for it. */

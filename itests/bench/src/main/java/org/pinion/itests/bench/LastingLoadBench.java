@@ -20,8 +20,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
- * Pins completed in ten minutes of load from the start of a peer. It decides the default compiler: run it once for each
- * value of {@code PINION_COMPILER}.
+ * Pins completed in ten minutes of load from the start of a peer. It shows whether a policy for the JIT compiler that is good at first stays good.
  */
 final class LastingLoadBench {
     private static final int MINUTES = 10;

@@ -110,6 +110,10 @@ final class RaftCluster implements AutoCloseable {
         return peers.get((leader + 1) % PEERS);
     }
 
+    List<Peer> peers() {
+        return List.copyOf(peers);
+    }
+
     List<Integer> apiPorts() {
         return peers.stream().map(Peer::apiPort).toList();
     }

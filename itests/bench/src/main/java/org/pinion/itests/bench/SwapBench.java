@@ -35,7 +35,7 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** How fast a dropped bundle works, and how long writes wait while the tracker of a large pin set is swapped. */
+/** How fast a dropped bundle works, and how long writes wait while the consensus or the tracker of a large pin set is swapped. */
 final class SwapBench {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int PINS = 200_000;
@@ -61,6 +61,7 @@ final class SwapBench {
                     peer.apiPort(), CLIENTS, PINS, next, SwapBench::cid, "?replication-min=1&replication-max=1");
             awaitPinned(peer);
             for (String swap : List.of(
+                    "bundle:restart org.pinion.consensus.crdt",
                     "cluster:swap pintracker map",
                     "cluster:swap pintracker stateless",
                     "bundle:update org.pinion.pintracker.stateless "
