@@ -19,6 +19,7 @@ import java.util.List;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.DagRoot;
+import org.pinion.ipld.dag.HashPool;
 import org.pinion.ipld.dag.PbNode;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -54,9 +55,16 @@ public final class FileImporter {
     /** The same for a file with a mode or a time of change; a file of one raw leaf has no place for them. */
     public static DagRoot addFile(InputStream content, FileAttributes attributes, ImportOptions options, BlockSink sink)
             throws IOException {
+        return addFile(content, attributes, options, sink, HashPool.NONE);
+    }
+
+    /** The same, but reads as many chunks ahead as the pool hashes at once. The sink gets the same calls, on the calling thread. */
+    public static DagRoot addFile(
+            InputStream content, FileAttributes attributes, ImportOptions options, BlockSink sink, HashPool pool)
+            throws IOException {
         NodeWriter writer = new NodeWriter(options, sink);
         FileImporter importer =
-                new FileImporter(writer, options.maxLinks(), new Leaves(content, options, writer), attributes);
+                new FileImporter(writer, options.maxLinks(), new Leaves(content, options, writer, pool), attributes);
         return switch (options.layout()) {
             case BALANCED -> importer.balanced(options.rawLeaves());
             case TRICKLE -> importer.trickle(UNBOUNDED, attributes);

@@ -15,12 +15,15 @@ package org.pinion.ipld.dag.unixfs;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
-import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.DagRoot;
+import org.pinion.ipld.dag.HashPool;
 import org.pinion.ipld.dag.PbNode;
 import org.pinion.ipld.dag.chunk.Chunk;
 import org.pinion.ipld.dag.chunk.Chunker;
@@ -28,31 +31,35 @@ import org.pinion.ipld.dag.chunk.ChunkerSpec;
 import org.pinion.ipld.dag.chunk.Frame;
 import org.pinion.ipld.multiformats.Cid;
 
-/** The leaves of one file, written one after another. Reads one chunk ahead, because layouts must know the end. */
+/** The leaves of one file, written one after another. Reads ahead, because layouts must know the end, and for the hash pool. */
 final class Leaves {
     private final NodeWriter writer;
     private final @Nullable LeafFrame frame;
     private final Chunker chunker;
-    private @Nullable Chunk ahead;
+    private final HashPool pool;
+    private final Deque<Leaf> ahead = new ArrayDeque<>();
+    private boolean ended;
 
-    Leaves(InputStream content, ImportOptions options, NodeWriter writer) throws IOException {
+    private record Leaf(Chunk chunk, HashPool.Task<Block> block) {}
+
+    Leaves(InputStream content, ImportOptions options, NodeWriter writer, HashPool pool) throws IOException {
+        this.pool = pool;
         this.writer = writer;
         // a trickle leaf has the type RAW for historical reasons; a balanced one says FILE
         this.frame = options.rawLeaves()
                 ? null
                 : new LeafFrame(options.layout() == Layout.TRICKLE ? UnixFsType.RAW : UnixFsType.FILE);
         this.chunker = ChunkerSpec.parse(options.chunker()).open(content, frame == null ? Frame.NONE : frame);
-        this.ahead = chunker.next();
+        readAhead();
     }
 
     boolean hasNext() {
-        return ahead != null;
+        return !ahead.isEmpty();
     }
 
     DagRoot next() throws IOException {
-        Chunk chunk = take();
-        DagRoot leaf = write(chunk);
-        ahead = chunker.next();
+        DagRoot leaf = write(ahead.remove());
+        readAhead();
         return leaf;
     }
 
@@ -61,11 +68,12 @@ final class Leaves {
         if (attributes.isEmpty() || frame == null) {
             return next();
         }
-        Chunk chunk = take();
-        ahead = chunker.next();
-        if (ahead != null) {
-            return write(chunk);
+        Leaf first = ahead.remove();
+        readAhead();
+        if (hasNext()) {
+            return write(first);
         }
+        Chunk chunk = first.chunk();
         byte[] content = Arrays.copyOfRange(chunk.array(), chunk.offset(), chunk.offset() + chunk.length());
         UnixFsNode message = new UnixFsNode(
                 UnixFsType.FILE,
@@ -82,18 +90,25 @@ final class Leaves {
                 new NodeWriter.Below(0, content.length));
     }
 
-    private Chunk take() {
-        Chunk chunk = ahead;
-        if (chunk == null) {
-            throw new NoSuchElementException("the file has no more leaves");
+    private void readAhead() throws IOException {
+        while (!ended
+                && (ahead.isEmpty()
+                        || ahead.size() < pool.window(ahead.getLast().chunk().length()))) {
+            Chunk chunk = chunker.next();
+            if (chunk == null) {
+                ended = true;
+            } else {
+                ahead.add(new Leaf(chunk, pool.submit(chunk.length(), () -> hash(chunk))));
+            }
         }
-        return chunk;
     }
 
-    private DagRoot write(Chunk chunk) throws IOException {
-        NodeWriter.Below below = new NodeWriter.Below(0, chunk.length());
-        return frame == null
-                ? writer.put(Cid.RAW, chunk.array(), below)
-                : writer.put(Cid.DAG_PB, frame.seal(chunk), below);
+    private Block hash(Chunk chunk) {
+        return frame == null ? writer.hash(Cid.RAW, chunk.array()) : writer.hash(Cid.DAG_PB, frame.seal(chunk));
+    }
+
+    private DagRoot write(Leaf leaf) throws IOException {
+        return writer.put(
+                leaf.block().join(), new NodeWriter.Below(0, leaf.chunk().length()));
     }
 }

@@ -18,7 +18,6 @@ import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.dag.DagRoot;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Hasher;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
 
@@ -26,32 +25,40 @@ import org.pinion.ipld.multiformats.Multihash;
 final class NodeWriter {
     private final ImportOptions options;
     private final BlockSink sink;
-    private final Hasher hasher;
+    private final long function;
 
     NodeWriter(ImportOptions options, BlockSink sink) {
         this.options = options;
         this.sink = sink;
-        this.hasher = Hashes.byName(options.hash());
+        this.function = Hashes.code(options.hash()).orElseThrow();
     }
 
     /** Bytes below a node: encoded blocks of its children, and content of the file. */
     record Below(long blockBytes, long contentBytes) {}
 
     DagRoot put(long codec, byte[] encoded, Below below) throws IOException {
-        long cumulativeBytes = below.blockBytes() + encoded.length;
-        Cid cid;
-        if (options.inlineLimitBytes() > 0 && encoded.length <= options.inlineLimitBytes()) {
-            cid = Cid.v1(codec, Multihash.identity(encoded));
-        } else {
-            cid = cidOf(codec, encoded);
-            sink.put(new Block(cid, encoded), cumulativeBytes);
-        }
-        return new DagRoot(cid, cumulativeBytes, below.contentBytes());
+        return put(hash(codec, encoded), below);
     }
 
-    private Cid cidOf(long codec, byte[] encoded) {
-        hasher.update(encoded, 0, encoded.length);
-        Multihash hash = hasher.digest();
-        return options.cidVersion() == 0 && codec == Cid.DAG_PB ? Cid.v0(hash) : Cid.v1(codec, hash);
+    DagRoot put(Block block, Below below) throws IOException {
+        long cumulativeBytes = below.blockBytes() + block.data().length;
+        if (!isInlined(block.data())) {
+            sink.put(block, cumulativeBytes);
+        }
+        return new DagRoot(block.cid(), cumulativeBytes, below.contentBytes());
+    }
+
+    /** Any thread may call this. */
+    Block hash(long codec, byte[] encoded) {
+        if (isInlined(encoded)) {
+            return new Block(Cid.v1(codec, Multihash.identity(encoded)), encoded);
+        }
+        Multihash hash = Hashes.sum(function, encoded);
+        return new Block(
+                options.cidVersion() == 0 && codec == Cid.DAG_PB ? Cid.v0(hash) : Cid.v1(codec, hash), encoded);
+    }
+
+    private boolean isInlined(byte[] encoded) {
+        return options.inlineLimitBytes() > 0 && encoded.length <= options.inlineLimitBytes();
     }
 }
