@@ -31,7 +31,4 @@ patches:
         value: 2Ti
       - op: add
         path: /spec/template/spec/containers/0/env/-
-        value: {name: PINION_JAVA_OPTS, value: -Xmx768m}
-      - op: add
-        path: /spec/template/spec/containers/0/env/-
         value: {name: IPFS_CLUSTER_INIT_ENV, value: CLUSTER_REPLICATIONFACTORMIN=2 CLUSTER_REPLICATIONFACTORMAX=3}

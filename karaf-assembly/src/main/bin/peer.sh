@@ -18,70 +18,36 @@
 # All of a class archive becomes resident, so a peer has one without the classes of the other commands.
 program_training=(commands peer)
 
-# Everything is compiled once, by the quick compiler, but for cryptography and what every byte or packet passes.
-# Java has no option that says so without printing a line. So methods go from the interpreter straight to the optimising
-# compiler, which gives up on those that it has no room for; the quick one takes these, without counters.
-quick_compiler() {
-    local methods
-    compiler=(
-        -XX:Tier0ProfilingStartPercentage=1 -XX:Tier3InvocationThreshold=10000 -XX:Tier3MinInvocationThreshold=10000
-        -XX:Tier3CompileThreshold=100000 -XX:Tier3BackEdgeThreshold=400000
-        -XX:Tier4InvocationThreshold=0 -XX:Tier4MinInvocationThreshold=0
-        -XX:Tier4CompileThreshold=1000 -XX:Tier4BackEdgeThreshold=15000
-        '-XX:CompileCommand=MaxNodeLimit,*::*,0'
-    )
-    for methods in 'com.sun.crypto.provider.*::*' 'sun.security.provider.*::*' 'sun.security.util.math.*::*' \
-        'org.bouncycastle.*::*' 'org.pinion.ipld.multiformats.BitBase::*' '*Chunker::*' '*MultipartReader::search' \
-        'io.netty.handler.codec.quic.*::*' '*SharedPort::*' '*EpollDatagramChannel::*' '*.JsonBuffer::*' 'org.pinion.json.*::*'; do
-        compiler+=("-XX:CompileCommand=MaxNodeLimit,$methods,80000")
-    done
-    # These make lambdas, and copy lists and buffers. Inlined by the quick compiler, each would be a call into the virtual machine.
-    for methods in java.lang.invoke.DirectMethodHandle::allocateInstance java.lang.reflect.Array::newInstance \
-        jdk.internal.misc.Unsafe::copyMemory; do
-        compiler+=("-XX:CompileCommand=MaxNodeLimit,$methods,80000" "-XX:CompileCommand=dontinline,$methods")
-    done
-}
-
-# The optimising compiler waits ten times as long as usual: it does not compete with a start, and knows more of what it
-# compiles. It inlines less compiled code: a sixth less of its time, and nothing lost by it in the benchmarks. TLS and SHA-256 do
-# not wait.
+# A request passes thousands of methods, most of which never get hot enough for the optimizing compiler. The quick compiler's
+# profiling would make them a third slower until then, so the interpreter collects the profile and compiled code only counts calls.
+compiler=(-XX:-C1Profile{Branches,Calls,Checkcasts} -XX:TypeProfileLevel=0 -XX:Tier0ProfilingStartPercentage=10)
+# The optimizing compiler waits ten times as long as usual and inlines less compiled code, so that it does not compete with a start.
+compiler+=(
+    -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
+    -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:InlineSmallCode=1000
+)
 # Java raises the quick compiler's threshold for every few methods in its queue. All methods of a request become hot at the same
-# moment, so without a large Tier3LoadFeedback half of them are still interpreted after 2,000 requests.
-full_compiler() {
-    local class
-    compiler=(
-        -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-        -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:InlineSmallCode=1000
-        -XX:Tier3LoadFeedback=1000
-    )
-    for class in com.sun.crypto.provider.{GHASH,CounterMode,GCTR} sun.security.provider.{DigestBase,SHA2}; do
-        compiler+=("-XX:CompileCommand=CompileThresholdScaling,$class::*,0.002")
-    done
-}
+# moment, so by default half of them are still interpreted after 2,000 requests.
+compiler+=(-XX:Tier3LoadFeedback=1000)
+# Only the optimizing compiler has the intrinsics for TLS and SHA-256, so these do not wait.
+for class in com.sun.crypto.provider.{GHASH,CounterMode,GCTR} sun.security.provider.{DigestBase,SHA2}; do
+    compiler+=("-XX:CompileCommand=CompileThresholdScaling,$class::*,0.002")
+done
 
 # Code and heap on few pages: in a virtual machine each one that is looked up is looked up twice.
 pages=()
 [[ $OSTYPE != linux* ]] || pages=(-XX:+UseTransparentHugePages)
 if [ -n "$program_is_peer" ]; then
-    case ${PINION_COMPILER:-full} in
-        quick) quick_compiler ;;
-        full) full_compiler ;;
-        *)
-            echo "${0##*/}: PINION_COMPILER is \"$PINION_COMPILER\": set it to quick or full, or leave it out" >&2
-            exit 1
-            ;;
-    esac
-    # Blocks on their way are large and short-lived: room for all of them among what is young spares collections of the whole heap.
-    # The young generation is always resident, so it starts small and grows with the old one, which only load fills.
+    # shellcheck source=karaf-assembly/src/main/bin/sizing.sh
+    . "${BASH_SOURCE[0]%/*}/sizing.sh"
+    size_peer
     # Netty's usual allocator frees large buffers and clears new ones all the time; the other keeps pieces of a megabyte,
     # and each thread the buffers that it reads into.
     # Netty's leak detection records a stack trace for a sample of the buffers; it is a tool for development.
     # A peer formats only in English, which needs no provider of locales; Jetty would list a thousand locales when it starts.
     # shellcheck disable=SC2206 # options are separated by blanks
     program_jvm=(
-        -XX:+UseSerialGC -Xms96m -Xmx256m -XX:NewSize=40m -XX:MaxNewSize=72m -XX:NewRatio=1 -XX:SurvivorRatio=2
-        -XX:MinHeapFreeRatio=25 "${pages[@]}"
-        -XX:MaxDirectMemorySize=128m -Xss512k -XX:+ExitOnOutOfMemoryError
+        "${sizing[@]}" "${pages[@]}" -Xss512k -XX:+ExitOnOutOfMemoryError
         -XX:CompileCommand=quiet "${compiler[@]}"
         -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7
         -Dio.netty.allocator.maxCachedBufferCapacity=524288 -Dio.netty.allocator.normalCacheSize=2

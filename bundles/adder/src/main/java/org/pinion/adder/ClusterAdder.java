@@ -28,8 +28,10 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.adder.Ports.Route;
+import org.pinion.common.PeerSize;
 import org.pinion.common.Waits;
 import org.pinion.common.upload.UploadParams;
+import org.pinion.ipld.dag.HashPool;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
@@ -53,6 +55,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsnode.NodeBlocks;
@@ -87,6 +90,8 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
 
     private final Part<SizeRecorder> sizes;
     private final Guards guards;
+    private final Workers hashers;
+    private final HashPool hashes;
 
     /** Adds as this peer. */
     @Activate
@@ -101,6 +106,9 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         node = parts.of(NodeBlocks.class);
         sizes = parts.of(SizeRecorder.class);
         guards = new Guards(parts);
+        int threads = PeerSize.HASH_THREADS.value();
+        hashers = executors.workers("adder.hash", threads, threads);
+        hashes = new HashPool(hashers, threads);
         parts.provide(UploadLookups.class, new UploadLookupService(self, parts, guards));
     }
 
@@ -109,6 +117,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     void close() {
         parts.close();
         destinations.close();
+        hashers.close();
     }
 
     @Override
@@ -197,7 +206,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
             Session checked = DenylistSession.of(session, guards.denylist());
             Roots builder = params.format().equals("car")
                     ? new CarRoots(params, checked, lines, this::isHere, elsewhere)
-                    : new FileRoots(params, checked, lines, elsewhere.blocks());
+                    : new FileRoots(params, checked, lines, elsewhere.blocks(), hashes);
             List<Cid> roots = builder.of(source);
             direct.set(builder instanceof CarRoots car && car.isDirect());
             rootSizes.putAll(session.sizes(roots));

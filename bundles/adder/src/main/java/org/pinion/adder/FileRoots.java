@@ -22,6 +22,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.dag.DagRoot;
+import org.pinion.ipld.dag.HashPool;
 import org.pinion.ipld.dag.unixfs.DirectoryTree;
 import org.pinion.ipld.dag.unixfs.FileAttributes;
 import org.pinion.ipld.dag.unixfs.FileImporter;
@@ -51,6 +52,7 @@ final class FileRoots implements Roots {
     private final ImportOptions options;
     private final Session session;
     private final AddOutput output;
+    private final HashPool hashes;
     private final @Nullable UploadedFiles uploaded;
     private final List<Cid> roots = new ArrayList<>();
     /** Folders at the top by name, also finished ones: a part that comes late still finds its folder. */
@@ -63,7 +65,8 @@ final class FileRoots implements Roots {
     private boolean treeBegun;
     private long treeBytes;
 
-    FileRoots(AddParams params, Session session, AddOutput output, Part<IpfsBlocks> network) {
+    FileRoots(AddParams params, Session session, AddOutput output, Part<IpfsBlocks> network, HashPool hashes) {
+        this.hashes = hashes;
         this.params = params;
         this.session = session;
         this.output = output;
@@ -191,11 +194,11 @@ final class FileRoots implements Roots {
             return uploaded.read(entry.content());
         }
         if (!params.progress()) {
-            return FileImporter.addFile(entry.content(), attributes(entry), options, session);
+            return FileImporter.addFile(entry.content(), attributes(entry), options, session, hashes);
         }
         ProgressInput content = new ProgressInput(
                 entry.content(), bytes -> output.added(new Added(shownPath, null, bytes, 0, List.of())));
-        return FileImporter.addFile(content, attributes(entry), options, session);
+        return FileImporter.addFile(content, attributes(entry), options, session, hashes);
     }
 
     private void closeFolder() throws IOException {

@@ -54,8 +54,10 @@ public final class ContentCalls {
 
     /** Tells which of at most {@link BlockLookup#MAX_BLOCKS} blocks the cluster has. An add of local files does this by itself. */
     public FoundBlocks lookUp(BlockLookup request) {
-        FoundBlocks found =
-                supported("look up blocks", "upload all of the content", () -> http.post("/add/lookup", LookupRecords.request(request), LookupRecords::response));
+        FoundBlocks found = supported(
+                "look up blocks",
+                "upload all of the content",
+                () -> http.post("/add/lookup", LookupRecords.request(request), LookupRecords::response));
         int asked = request.blocks().size();
         if (found.blocks().size() > asked || found.blocks().isEmpty() != (asked == 0)) {
             throw new ApiException(
@@ -166,7 +168,8 @@ public final class ContentCalls {
             if (e.isUnknownRoute()) {
                 throw new ApiException(
                         501,
-                        "this peer cannot " + action + ": it runs IPFS Cluster or an older Pinion, or is still starting;"
+                        "this peer cannot " + action
+                                + ": it runs IPFS Cluster or an older Pinion, or is still starting;"
                                 + " ask a current Pinion peer, or " + alternative);
             }
             throw e;

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
+import org.pinion.common.PeerSize;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.Versions;
@@ -33,6 +34,7 @@ public final class ClusterLog {
     public static void listening(List<Multiaddr> addresses) {
         StringBuilder lines = new StringBuilder();
         addresses.forEach(address -> lines.append("\n        ").append(address));
+        LOG.info("sized for {}", PeerSize.describe());
         LOG.info("IPFS Cluster v{} listening on:{}\n", Versions.FULL, lines);
     }
 

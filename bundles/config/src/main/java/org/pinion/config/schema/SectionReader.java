@@ -176,8 +176,9 @@ public final class SectionReader {
 
     /** Applies the rules; {@code form} precedes the range in the message. */
     private @Nullable Object checked(SettingKey key, @Nullable Object value, String form) {
-        if (value == null) {
-            return null;
+        // Without a fixed default, 0 lets the component choose, whatever the range is.
+        if (value == null || (key.zeroIsDefault() && value.equals(0L) && value.equals(key.fallback()))) {
+            return value;
         }
         for (SettingKey.Rule rule : key.rules()) {
             if (!rule.holds().test(value)) {

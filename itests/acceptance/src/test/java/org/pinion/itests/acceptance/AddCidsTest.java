@@ -23,8 +23,10 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -56,7 +60,7 @@ class AddCidsTest {
         }
         peer = new TestPeer("peer", folder.resolve("peer"))
                 .init(TestCluster.SECRET, json -> {})
-                .with("PINION_COMPILER", "full") // it hashes hundreds of megabytes
+                .with("PINION_JAVA_OPTS", "-XX:TieredStopAtLevel=4") // it hashes hundreds of megabytes
                 .start();
     }
 
@@ -68,8 +72,32 @@ class AddCidsTest {
     /** Comes first, because the other cases move more and more code to the last level. */
     @Test
     @Order(1)
-    void theFullCompilerOptimisesHashingAndProfilesOtherCode() throws IOException {
-        CompilerTest.assertHashingIsOptimisedAndMostOtherCodeHasLevel(peer, "3");
+    void hashingIsOptimizedAtOnceAndOtherCodeWaits() throws IOException {
+        peer.ctl("add", Files.write(folder.resolve("zeros"), new byte[32 << 20]).toString())
+                .expectSuccess();
+
+        Await.until(
+                "SHA-256 is optimized",
+                Duration.ofSeconds(60),
+                () -> compiledMethods().stream()
+                                .anyMatch(method -> method.matches("\\d+ 4 \\d+ sun.security.provider.SHA2\\..*"))
+                        ? ""
+                        : "not yet",
+                peer::log);
+        List<String> all = compiledMethods();
+        assertThat(all).filteredOn(method -> method.matches("\\d+ 3 .*")).hasSizeGreaterThan(all.size() / 3);
+        assertThat(peer.log()).doesNotContain("CompileCommand", "VM warning").contains("sized for ");
+    }
+
+    /** The second number of a line is the tier. */
+    private static List<String> compiledMethods() {
+        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        return ForeignProcess.run(
+                        peer.folder(),
+                        Map.of(),
+                        List.of(jcmd.toString(), Long.toString(peer.pid()), "Compiler.codelist"))
+                .lines()
+                .toList();
     }
 
     @TestFactory

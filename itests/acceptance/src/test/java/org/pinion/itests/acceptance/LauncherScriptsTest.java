@@ -133,9 +133,11 @@ class LauncherScriptsTest {
     }
 
     @Test
-    void aSmallMachineKeepsTheOptimizingCompilerUnlessQuickIsChosen() throws IOException {
-        assertThat(daemonOptions("")).contains("daemon").noneMatch(option -> option.contains("MaxNodeLimit"));
-        assertThat(daemonOptions("quick")).contains("-XX:CompileCommand=MaxNodeLimit,*::*,0");
+    void theFormerChoiceOfACompilerIsAcceptedWithoutEffect() throws IOException {
+        assertThat(daemonOptions(""))
+                .contains("daemon")
+                .isEqualTo(daemonOptions("quick"))
+                .isEqualTo(daemonOptions("full"));
     }
 
     @Test

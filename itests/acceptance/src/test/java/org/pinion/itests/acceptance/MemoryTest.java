@@ -21,9 +21,14 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -33,9 +38,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -50,6 +58,7 @@ class MemoryTest {
     private static final int FILES = 50_000;
     private static final int PINS = 300_000;
     private static final int CLIENTS = 64;
+    private static final int READERS = 200;
 
     @TempDir
     Path folder;
@@ -76,13 +85,53 @@ class MemoryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 16})
+    void aPeerWith512MiBSurvivesALargeAddAndACrowdOfReaders(int cores) throws Exception {
+        try (TestPeer peer = new TestPeer("small", folder.resolve("small"))
+                .initUnhurried(TestCluster.SECRET, TestPeer::serveAllApis)
+                .with("PINION_JAVA_OPTS", "-XX:MaxRAM=512m -XX:ActiveProcessorCount=" + cores)
+                .start()) {
+            assertThat(peer.log()).contains("sized for " + cores + " cores and 512 MiB");
+            String cid = addOneGigabyte(peer);
+            addSmallFiles(peer);
+            readAtOnce(URI.create("http://127.0.0.1:" + peer.port("gateway") + "/ipfs/" + cid));
+            look(peer, "an add of 1 GB and " + READERS + " readers", 512 << 20);
+        }
+    }
+
+    /** Each reader gets another part of the large file. */
+    private static void readAtOnce(URI file) {
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        int bytes = PIECES / READERS * PIECE_BYTES;
+        List<CompletableFuture<Long>> checksums = new ArrayList<>();
+        for (long from = 0; checksums.size() < READERS; from += bytes) {
+            CRC32 checksum = new CRC32();
+            HttpRequest request = HttpRequest.newBuilder(file)
+                    .header("Range", "bytes=" + from + "-" + (from + bytes - 1))
+                    .build();
+            checksums.add(client.sendAsync(
+                            request, BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(checksum::update)))
+                    .thenApply(response -> checksum.getValue()));
+        }
+        Random random = new Random(1);
+        byte[] part = new byte[bytes];
+        for (CompletableFuture<Long> checksum : checksums) {
+            random.nextBytes(part);
+            CRC32 expected = new CRC32();
+            expected.update(part);
+            assertThat(checksum).succeedsWithin(Duration.ofMinutes(3)).isEqualTo(expected.getValue());
+        }
+    }
+
     private static void look(TestPeer peer, String after, long limit) throws Exception {
         PeerUse use = PeerUse.of(peer);
         System.out.println("memory after " + after + ": " + use);
         assertThat(use.highestResidentBytes()).as(after).isLessThan(limit);
     }
 
-    private static void addOneGigabyte(TestPeer peer) throws Exception {
+    private static String addOneGigabyte(TestPeer peer) throws Exception {
         Random random = new Random(1);
         byte[] piece = new byte[PIECE_BYTES];
         AddRequest.Answer answer = AddRequest.send(peer.apiPort(), "", out -> {
@@ -95,6 +144,7 @@ class MemoryTest {
             AddRequest.end(out);
         });
         assertThat(answer.error()).isEmpty();
+        return answer.lines().get(0).path("cid").asText();
     }
 
     private static void addSmallFiles(TestPeer peer) throws Exception {

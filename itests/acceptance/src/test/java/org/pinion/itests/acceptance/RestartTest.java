@@ -82,7 +82,7 @@ class RestartTest {
             json.putObject("pin_tracker").putObject("maptracker");
         });
         peer.service("state", "import", "-f", lines.toString()).expectSuccess();
-        peer.with("PINION_COMPILER", "quick").start();
+        peer.start();
     }
 
     @AfterAll
@@ -116,12 +116,6 @@ class RestartTest {
                 .containsPattern("(?m)^cluster .* active ")
                 .containsPattern("(?m)^consensus .* active ")
                 .containsPattern("(?m)^datastore .* active ");
-    }
-
-    @Test
-    @Order(2)
-    void theQuickCompilerOptimisesHashingAndLittleElse() throws IOException {
-        CompilerTest.assertHashingIsOptimisedAndMostOtherCodeHasLevel(peer, "1");
     }
 
     @Test

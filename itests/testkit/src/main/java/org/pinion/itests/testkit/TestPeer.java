@@ -257,7 +257,10 @@ public final class TestPeer implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
         builder.environment().putAll(environment);
-        if (hurried && !environment.containsKey("PINION_COMPILER")) {
+        if (hurried) {
+            // In the documented size of a container, unbounded memory fails a test on any machine.
+            builder.environment().putIfAbsent("PINION_MEMORY", "768MiB");
+
             // A test's peer lives for seconds, too short for the optimizing compiler to earn back its CPU time.
             builder.environment()
                     .merge("PINION_JAVA_OPTS", "-XX:TieredStopAtLevel=1", (given, quick) -> quick + " " + given);

@@ -16,6 +16,7 @@ package org.pinion.api.restapi;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.pinion.common.PeerSize;
 import org.pinion.spi.exec.CallerWaits;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -37,8 +38,8 @@ final class PinDispatcher implements NonBlockingHandler, AutoCloseable {
     private final AtomicInteger pending = new AtomicInteger();
 
     PinDispatcher(Executors executors, Function<Exchange, CompletionStage<Void>> pin) {
-        int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        this.workers = executors.workers("api.restapi.pins", threads, MAX_QUEUED);
+
+        this.workers = executors.workers("api.restapi.pins", PeerSize.PIN_THREADS.value(), MAX_QUEUED);
         this.pin = pin;
     }
 

@@ -22,14 +22,14 @@ import org.pinion.spi.datastore.DiskSetting;
  * Bounds of the store. The section may carry the keys of any of the reference's engines: those are not ours and are
  * passed over.
  *
- * @param cacheBytes memory for blocks that were read
+ * @param cacheBytes memory for blocks that were read; 0 derives it from the store and the machine
  * @param writeBufferBytes memory for rows that are not in a file yet, all spaces together
  * @param maxOpenFiles table files held open
  * @param disks where blocks are kept; empty for the folder of the store
  */
 record Settings(long cacheBytes, long writeBufferBytes, int maxOpenFiles, List<DiskSetting> disks) {
     /** What counts for who opens a store without a section. */
-    static final Settings DEFAULT = new Settings(32L << 20, 48L << 20, 256);
+    static final Settings DEFAULT = new Settings(0, 48L << 20, 256);
 
     Settings(long cacheBytes, long writeBufferBytes, int maxOpenFiles) {
         this(cacheBytes, writeBufferBytes, maxOpenFiles, List.of());

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Properties;
+import org.pinion.common.PeerSize;
 import org.pinion.spi.datastore.Space;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
@@ -80,7 +81,11 @@ final class Tuning implements AutoCloseable {
     Tuning(Settings settings, long tableBytes) {
         this.tableBytes = tableBytes;
         this.settings = settings;
-        cache = own(new LRUCache(settings.cacheBytes(), -1, false, isLarge() ? INDEX_SHARE : 0));
+        cache = own(new LRUCache(
+                cacheBytes(settings, tableBytes, PeerSize.STORE_CACHE_MIB.value() * MIB),
+                -1,
+                false,
+                isLarge() ? INDEX_SHARE : 0));
         filter = own(new BloomFilter(10, false));
     }
 
@@ -95,7 +100,7 @@ final class Tuning implements AutoCloseable {
                 .setCreateMissingColumnFamilies(true)
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setMaxOpenFiles(maxOpenFiles())
-                .setMaxBackgroundJobs(2)
+                .setMaxBackgroundJobs(PeerSize.STORE_JOBS.value())
                 // records are small: to share them out among threads takes longer than to insert them
                 .setAllowConcurrentMemtableWrite(false)
                 // who waits for the disk leaves the processor to others
@@ -111,6 +116,13 @@ final class Tuning implements AutoCloseable {
                 .setMaxLogFileSize(MIB)
                 // it is what lets the engine go on by itself when a full disk has room again
                 .setSstFileManager(own(new SstFileManager(Env.getDefault())));
+    }
+
+    /** By default the cache is twice the size of the tables' indexes and filters. The page cache holds the rest. */
+    static long cacheBytes(Settings settings, long tableBytes, long budgetBytes) {
+        return settings.cacheBytes() > 0
+                ? settings.cacheBytes()
+                : Math.min(budgetBytes, Math.max(32 * MIB, tableBytes / 25));
     }
 
     private boolean isLarge() {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipfsconnector.embedded.RealNodes.Node;
@@ -44,6 +45,7 @@ import org.pinion.spi.replication.PushTicket;
 
 /** Pushes between nodes on real sockets and real stores. */
 @Timeout(120)
+@ResourceLock(ParallelBlockPushTest.HASH_THREADS)
 class BlockPushTest {
 
     private static final int FILE_BYTES = 7_000_000;

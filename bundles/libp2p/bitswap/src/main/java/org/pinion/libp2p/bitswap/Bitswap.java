@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.PeerSize;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
@@ -62,7 +63,6 @@ final class Bitswap implements BlockExchange, RestrictedExchange {
     /** A peer that does not say by then what it speaks is asked for blocks all the same. */
     private static final Duration UNIDENTIFIED = Duration.ofSeconds(3);
 
-    private static final int WORKERS = 4;
     private static final int MAX_WORK_QUEUED = 65_536;
     /** Answers of peers that wait for the lane; their bytes are bounded by the inbox. */
     private static final int MAX_QUEUED = 8192;
@@ -102,7 +102,7 @@ final class Bitswap implements BlockExchange, RestrictedExchange {
         String id = host.id().toString();
         String name = "libp2p.bitswap." + id.substring(Math.max(0, id.length() - 6));
         this.lane = executors.lane(name, MAX_QUEUED);
-        this.workers = executors.workers(name + ".workers", WORKERS, MAX_WORK_QUEUED);
+        this.workers = executors.workers(name + ".workers", PeerSize.BITSWAP_WORKERS.value(), MAX_WORK_QUEUED);
         this.partners = new Partners(host, lane, table, nanos);
         this.downloads = new ActiveTransfers(host, nanos);
         this.inbox = new Inbox(settings, workers, new Messages(), nanos);

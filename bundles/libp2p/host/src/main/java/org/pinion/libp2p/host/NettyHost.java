@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.PeerSize;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PublicKey;
@@ -78,9 +79,6 @@ import org.slf4j.LoggerFactory;
 
 /** A libp2p host on Netty: one group of event loops, and all that runs on it. Any thread. */
 final class NettyHost implements Host {
-    /** On two processors one is enough: two loops would wake each other for what passes from peer to peer. */
-    private static final int LOOPS =
-            Math.max(1, Math.min(2, Runtime.getRuntime().availableProcessors() / 2));
 
     private static final long CLOSE_SECONDS = 5;
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.libp2p.host");
@@ -116,7 +114,7 @@ final class NettyHost implements Host {
         String text = id.toString();
         String name = "pinion-libp2p-host-" + text.substring(text.length() - 6);
         this.threads = new HostThreads(name);
-        this.group = new MultiThreadIoEventLoopGroup(LOOPS, threads, NioIoHandler.newFactory());
+        this.group = new MultiThreadIoEventLoopGroup(PeerSize.EVENT_LOOPS.value(), threads, NioIoHandler.newFactory());
         this.resolver = new Resolver(threads);
         this.swarm = new Swarm(settings.limits(), group.next());
         this.keyring = new Keyring(settings.secret());

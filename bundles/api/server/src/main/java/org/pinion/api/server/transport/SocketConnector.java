@@ -33,6 +33,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.IO;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.PeerSize;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +111,10 @@ public final class SocketConnector extends AbstractConnector {
 
     private final class Selectors extends SelectorManager {
         Selectors() {
-            super(SocketConnector.this.getExecutor(), SocketConnector.this.getScheduler(), 1);
+            super(
+                    SocketConnector.this.getExecutor(),
+                    SocketConnector.this.getScheduler(),
+                    PeerSize.HTTP_SELECTORS.value());
         }
 
         @Override

@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipfsconnector.embedded.blockstore.BlockWriter;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -52,7 +51,7 @@ final class ForwardedBlocks {
     }
 
     /**
-     * Returns the next block, verified.
+     * Returns the next block under its announced CID. The caller verifies its data.
      *
      * @throws IOException if it is late or not the announced one; no further block may be taken then
      */
@@ -71,7 +70,6 @@ final class ForwardedBlocks {
             progressBytes = 0;
             waitedNanos = 0;
         }
-        BlockWriter.verify(block);
         return block;
     }
 

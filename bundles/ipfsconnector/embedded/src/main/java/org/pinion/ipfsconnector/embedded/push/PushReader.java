@@ -135,4 +135,14 @@ final class PushReader {
         }
         return message;
     }
+
+    /** Returns whether {@link #take} has a message without waiting. */
+    boolean hasMessage() {
+        lock.lock();
+        try {
+            return !queue.isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
 }

@@ -14,14 +14,18 @@
 package org.pinion.ipfsconnector.embedded.push;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.BlockWriter;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.HashPool;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Stream;
@@ -59,6 +63,8 @@ final class PushReceiver implements Cursor<Block> {
     private final PushDialer dialer;
     private final AtomicLong totalBacklogBytes;
     private final LongSupplier nanoTime;
+    private final HashPool hashes;
+    private final Deque<Arrival> arrivals = new ArrayDeque<>();
     private @Nullable PushReader reader;
     private @Nullable ForwardedBlocks forwarded;
     private @Nullable Successor successor;
@@ -68,6 +74,9 @@ final class PushReceiver implements Cursor<Block> {
 
     private long blocks;
     private long unacknowledgedBytes;
+
+    /** A message of the sender, with the verification of its block if it has one. */
+    private record Arrival(PushMessage message, int bytes, HashPool.Task<Block> block) {}
 
     private record Successor(Stream stream, PushWriter writer) {}
 
@@ -83,7 +92,9 @@ final class PushReceiver implements Cursor<Block> {
             CompletableFuture<Stream> forwarder,
             PushDialer dialer,
             AtomicLong totalBacklogBytes,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            HashPool hashes) {
+        this.hashes = hashes;
         this.sender = sender;
         this.forwardKey = forwardKey;
         this.forwarder = forwarder;
@@ -145,16 +156,15 @@ final class PushReceiver implements Cursor<Block> {
 
     private @Nullable Block receive(PushReader from) throws IOException, InterruptedException {
         while (true) {
-            PushMessage message = PushMessage.decode(from.take(IDLE_NANOS));
+            Arrival arrival = nextArrival(from);
+            PushMessage message = arrival.message();
             switch (message.type()) {
                 case BLOCK -> {
                     awaitsResend = false;
-                    Block block = new Block(message.cid(), from.take(IDLE_NANOS));
-                    BlockWriter.verify(block);
-                    return block;
+                    return arrival.block().join();
                 }
                 case FORWARDED -> {
-                    Block block = awaitsResend ? null : takeForwarded(message);
+                    Block block = awaitsResend ? null : takeForwarded(arrival);
                     if (block != null) {
                         return block;
                     }
@@ -169,16 +179,58 @@ final class PushReceiver implements Cursor<Block> {
         }
     }
 
+    /** Reads ahead only while the oldest block is being hashed, because the next holder does not wait long for it. */
+    private Arrival nextArrival(PushReader from) throws IOException, InterruptedException {
+        while (arrivals.isEmpty()
+                || (arrivals.size() < hashes.window(arrivals.getLast().bytes())
+                        && !arrivals.getFirst().block().isDone()
+                        && from.hasMessage())) {
+            arrivals.add(read(from));
+        }
+        return arrivals.remove();
+    }
+
+    private Arrival read(PushReader from) throws IOException, InterruptedException {
+        PushMessage message = PushMessage.decode(from.take(IDLE_NANOS));
+        if (message.type() == PushMessage.Type.BLOCK) {
+            return verifying(message, new Block(message.cid(), from.take(IDLE_NANOS)));
+        }
+        ForwardedBlocks source = forwarded;
+        if (message.type() != PushMessage.Type.FORWARDED || source == null) {
+            return withoutBlock(message, message::unexpected);
+        }
+        Cid cid = message.cid();
+        try {
+            return verifying(message, source.take(cid));
+        } catch (IOException | IllegalArgumentException | ClusterException failed) {
+            return withoutBlock(message, () -> ClusterException.of(failed));
+        }
+    }
+
+    private Arrival verifying(PushMessage message, Block block) {
+        int bytes = block.data().length;
+        return new Arrival(message, bytes, hashes.submit(bytes, () -> {
+            BlockWriter.verify(block);
+            return block;
+        }));
+    }
+
+    /** Its size of 0 stops the reading ahead. */
+    private Arrival withoutBlock(PushMessage message, Supplier<RuntimeException> reason) {
+        return new Arrival(message, 0, hashes.submit(0, () -> {
+            throw reason.get();
+        }));
+    }
+
     /** Returns null after asking the sender to send this block and all further ones itself. */
-    private @Nullable Block takeForwarded(PushMessage announcement) throws InterruptedException {
+    private @Nullable Block takeForwarded(Arrival arrival) {
         ForwardedBlocks source = forwarded;
         if (source == null) {
-            throw announcement.unexpected();
+            throw arrival.message().unexpected();
         }
-        Cid cid = announcement.cid();
         try {
-            return source.take(cid);
-        } catch (IOException | IllegalArgumentException | ClusterException failed) {
+            return arrival.block().join();
+        } catch (IllegalArgumentException | ClusterException failed) {
             LOG.info(
                     "IPFS node {} does not forward the blocks of an add, so its sender is asked for them: {}",
                     source.previous(),

@@ -24,8 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.pinion.common.PeerSize;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipld.dag.Block;
+import org.pinion.ipld.dag.HashPool;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.MessageReader;
@@ -34,6 +36,7 @@ import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.replication.PushStream;
@@ -67,6 +70,8 @@ public final class PushService implements BlockPush, AutoCloseable {
     private final LongSupplier nanoTime;
     private final Lane lane;
     private final PushDialer dialer;
+    private final Workers hashers;
+    private final HashPool hashes;
     private final PushTickets tickets;
     private final AtomicLong forwardBacklogBytes = new AtomicLong();
 
@@ -90,6 +95,9 @@ public final class PushService implements BlockPush, AutoCloseable {
         nanoTime = executors::nanoTime;
         lane = executors.lane("ipfsconnector.embedded.push", MAX_WAITING_RESPONSES);
         dialer = new PushDialer(network);
+        int threads = PeerSize.HASH_THREADS.value();
+        hashers = executors.workers("ipfsconnector.embedded.hash", threads, threads);
+        hashes = new HashPool(hashers, threads);
         tickets = new PushTickets(nanoTime);
         network.handle(PROTOCOL, this::authenticate);
     }
@@ -191,7 +199,8 @@ public final class PushService implements BlockPush, AutoCloseable {
         CompletableFuture<Stream> forwarder = new CompletableFuture<>();
         forwarders.put(forwardKey, forwarder);
         Registration retention = network.retain(stream.remotePeer());
-        PushReceiver blocks = new PushReceiver(stream, forwardKey, forwarder, dialer, forwardBacklogBytes, nanoTime);
+        PushReceiver blocks =
+                new PushReceiver(stream, forwardKey, forwarder, dialer, forwardBacklogBytes, nanoTime, hashes);
         store.apply(blocks).whenComplete((none, failure) -> {
             forwarders.remove(forwardKey);
             PushMessage result = failure == null
@@ -206,6 +215,7 @@ public final class PushService implements BlockPush, AutoCloseable {
     /** Fails the pushes from this node at their next response. Closing the host ends their streams. */
     @Override
     public void close() {
+        hashers.close();
         lane.close();
     }
 }

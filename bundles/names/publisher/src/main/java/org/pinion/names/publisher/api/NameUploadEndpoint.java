@@ -97,10 +97,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
                                 "format",
                                 ApiSchema.choice("unixfs", UploadParams.INCREMENTAL),
                                 "The format of the parts, as for /add"),
-                        Parameter.query(
-                                "user-allocations",
-                                ApiSchema.PEERS,
-                                "Preferred peers, separated by commas"))
+                        Parameter.query("user-allocations", ApiSchema.PEERS, "Preferred peers, separated by commas"))
                 .request(new Payload("multipart/form-data", FILES))
                 .response(Documents.lines(NameUpload.class))
                 .jsonOf(NameUploadEndpoint::upload));
