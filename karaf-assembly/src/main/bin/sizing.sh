@@ -117,7 +117,8 @@ size_peer() {
     fi
     if [ -z "$collector" ]; then
         collector=SerialGC
-        ((cores < 8 || heap < 1024)) || collector=G1GC
+        # G1 would pause less, but adds 80 MiB to an idle peer.
+        ((cores < 8 || heap < 1024)) || collector=ParallelGC
     fi
     clamp base 1 heap 256
     clamp buffers 64 'heap / 2' 2048
@@ -126,8 +127,8 @@ size_peer() {
         # Blocks in transit are large and short-lived, so a young generation that holds them spares full collections.
         # It is always resident, so it starts small and grows with the old one, which only load fills.
         SerialGC) sizing+=("-XX:NewSize=$((base * 5 / 32))m" "-XX:MaxNewSize=$((base * 9 / 32))m" -XX:NewRatio=1 -XX:SurvivorRatio=2) ;;
-        # A block of 1 MiB must be smaller than half a region to be allocated young. An idle peer returns its free regions.
-        G1GC) sizing+=(-XX:G1HeapRegionSize=4m -XX:G1PeriodicGCInterval=30000 -XX:MaxHeapFreeRatio=50) ;;
+        # By default it would grow the young generation to a third of the heap, and keep it.
+        ParallelGC) ((heap < 1024)) || sizing+=(-XX:MaxNewSize=256m) ;;
     esac
     sizing+=("-Dpinion.size.summary=$cores cores and $memory MiB: $collector, $heap MiB of heap, $buffers MiB of buffers")
     size store_cache_mib 16 'memory / 24' 16384

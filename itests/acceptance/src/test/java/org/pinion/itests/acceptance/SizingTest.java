@@ -65,7 +65,7 @@ class SizingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ''     | ''                                         | 32 cores and 131072 MiB: G1GC, 8192 MiB     | 8 | 16
+            ''     | ''                                         | 32 cores and 131072 MiB: ParallelGC, 8192    | 8 | 16
             ''     | -XX:ActiveProcessorCount=2 -XX:MaxRAM=768m | 2 cores and 768 MiB: SerialGC, 256 MiB      | 1 | 1
             ''     | -XX:ActiveProcessorCount=4 -XX:MaxRAM=8g   | 4 cores and 8192 MiB: SerialGC, 1536 MiB    | 2 | 2
             512Mi  | ''                                         | 32 cores and 512 MiB: SerialGC, 170 MiB     | 8 | 1
