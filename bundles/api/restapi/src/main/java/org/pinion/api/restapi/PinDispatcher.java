@@ -38,7 +38,6 @@ final class PinDispatcher implements NonBlockingHandler, AutoCloseable {
     private final AtomicInteger pending = new AtomicInteger();
 
     PinDispatcher(Executors executors, Function<Exchange, CompletionStage<Void>> pin) {
-
         this.workers = executors.workers("api.restapi.pins", PeerSize.PIN_THREADS.value(), MAX_QUEUED);
         this.pin = pin;
     }

@@ -79,7 +79,6 @@ import org.slf4j.LoggerFactory;
 
 /** A libp2p host on Netty: one group of event loops, and all that runs on it. Any thread. */
 final class NettyHost implements Host {
-
     private static final long CLOSE_SECONDS = 5;
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.libp2p.host");
 
