@@ -98,7 +98,11 @@ final class ResumableUpload {
             if (e.code() == 0 || e.code() == 401) {
                 throw e;
             }
-            return false;
+            if (e.code() < 500 || e.code() == 501) {
+                return false;
+            }
+            // The failure may be temporary, so it must not cost the retries.
+            sample = new FoundBlocks(List.of(), List.of());
         }
         long furthest = -1;
         long stuckSinceNanos = 0;

@@ -38,10 +38,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.client.ClientSettings;
+import org.pinion.client.ClusterClient;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.json.model.content.BlockLookup;
+import org.pinion.json.model.content.FoundBlocks;
 
 /** What a running peer makes of content has the CIDs that Kubo gives, and is pinned. */
 @Extended
@@ -69,7 +75,20 @@ class AddCidsTest {
         peer.close();
     }
 
-    /** Comes first, because the other cases move more and more code to the last level. */
+    @Test
+    @Order(0)
+    void aPeerLooksUpBlocksBeforeItsFirstAdd() {
+        Cid absent = Cid.parse("QmWfVY9y3xjsixTgbd9AorQxH7VtMpzfx2HaWtsoUYecaX");
+        try (ClusterClient client =
+                new ClusterClient(ClientSettings.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/" + peer.apiPort())))) {
+            assertThat(client.content()
+                            .lookUp(new BlockLookup("", List.of(), List.of(absent)))
+                            .blocks())
+                    .containsExactly(new FoundBlocks.Result(false, List.of()));
+        }
+    }
+
+    /** Comes early, because the other cases move more and more code to the last level. */
     @Test
     @Order(1)
     void hashingIsOptimizedAtOnceAndOtherCodeWaits() throws IOException {
