@@ -204,6 +204,7 @@ class SickDiskTest {
 
     @Test
     void writersThatOutrunTheMoverDoNotGrowTheBacklogPastItsLimit() {
+        test.configure(new DiskSetting(sick.folder(), 0, false));
         DiskUsage usage = test.store.disks().usage();
         usage.addRowBytes(BlockWrites.MAX_BACKLOG_BYTES - usage.backlog());
 
