@@ -189,14 +189,16 @@ final class AlternatingRounds {
                 number(work.ratio(own, other)),
                 rounds,
                 Stream.of(Side.values())
-                        .filter(figures::containsKey)
-                        .map(side -> spread(figures.get(side)))
+                        .map(side -> figures.getOrDefault(side, none))
+                        .map(AlternatingRounds::spread)
                         .collect(Collectors.joining("; "))));
     }
 
     /** The range of the rounds in percent of their median. */
     private static String spread(List<Double> values) {
-        return Long.toString(
-                Math.round(100 * (Collections.max(values) - Collections.min(values)) / Bench.median(values)));
+        return values.size() < 2
+                ? "-"
+                : Long.toString(
+                        Math.round(100 * (Collections.max(values) - Collections.min(values)) / Bench.median(values)));
     }
 }
