@@ -143,12 +143,12 @@ class LauncherScriptsTest {
     @Test
     void everyClassPatternOfTheCompilerOptionsMatchesAClass() throws IOException {
         List<String> classes = classFiles();
-        List<String> patterns = Stream.concat(daemonOptions("quick").stream(), daemonOptions("full").stream())
+        List<String> patterns = daemonOptions("").stream()
                 .filter(option -> option.startsWith("-XX:CompileCommand=") && option.contains("::"))
                 .map(option -> option.substring(option.indexOf(',') + 1, option.indexOf("::")))
                 .toList();
 
-        assertThat(patterns).hasSizeGreaterThan(10).allSatisfy(pattern -> {
+        assertThat(patterns).hasSize(5).allSatisfy(pattern -> {
             Pattern file = Pattern.compile(pattern.replace('.', '/').replace("*", ".*") + "\\.class");
             assertThat(classes.stream().anyMatch(file.asMatchPredicate()))
                     .as(pattern)
