@@ -154,7 +154,15 @@ public record SettingKey(
     /** Returns whether a section that is present without the key is refused. */
     public boolean isRequired() {
         Object value = whenLeftOut();
-        return value != null && !rules.stream().allMatch(rule -> rule.holds().test(value));
+        if (value == null || isAutomatic(value)) {
+            return false;
+        }
+        return !rules.stream().allMatch(rule -> rule.holds().test(value));
+    }
+
+    /** Returns whether a value lets the component choose, whatever the range is: 0, for a number without another default. */
+    public boolean isAutomatic(Object value) {
+        return zeroIsDefault && value.equals(0L) && value.equals(fallback);
     }
 
     /** Returns a value as it appears in a message: strings without quotes, secrets hidden. */
