@@ -34,13 +34,10 @@ import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.dag.HashPool;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.json.model.content.BlockLookup;
-import org.pinion.json.model.content.FoundBlocks;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.access.Caller;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
@@ -71,8 +68,8 @@ import org.pinion.toolkit.internal.UploadLookups;
  * Adds files: the calling thread reads and hashes, destinations store meanwhile; then every root is pinned with the peers
  * that got the blocks.
  */
-@Component(service = {Adder.class, MergingAdder.class, TargetedAdder.class, UploadLookups.class})
-public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAdder, UploadLookups {
+@Component(service = {Adder.class, MergingAdder.class, TargetedAdder.class})
+public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAdder {
     /** More copies than anybody has peers: the allocator then names all that could hold a pin, best first. */
     private static final int MAX_RANKED = 10_000;
 
@@ -93,7 +90,6 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
 
     private final Part<SizeRecorder> sizes;
     private final Guards guards;
-    private final UploadLookups lookups;
     private final Workers hashers;
     private final HashPool hashes;
 
@@ -113,7 +109,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         int threads = PeerSize.HASH_THREADS.value();
         hashers = executors.workers("adder.hash", threads, threads);
         hashes = new HashPool(hashers, threads);
-        lookups = new UploadLookupService(self, parts, guards);
+        parts.provide(UploadLookups.class, new UploadLookupService(self, parts, guards));
     }
 
     /** Ends dials under way, and who waits for a component. */
@@ -127,11 +123,6 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     @Override
     public Cid add(AddSource source, AddParams params, AddOutput output) throws IOException {
         return add(source, params, output, pin -> await(pinset.call(cluster -> cluster.pin(pin))));
-    }
-
-    @Override
-    public FoundBlocks lookUp(Caller caller, BlockLookup request) {
-        return lookups.lookUp(caller, request);
     }
 
     @Override

@@ -118,12 +118,14 @@ final class AddRoutes {
 
     private final CallerPart<Adder> adder;
     private final CallerPart<MergingAdder> mergingAdder;
+    private final Part<Adder> lookupProvider;
     private final Part<UploadLookups> lookups;
     private final Executors executors;
     private final Semaphore slots = new Semaphore(MAX_ADDS);
 
     AddRoutes(Parts parts, Executors executors) {
         adder = new CallerPart<>(parts, Adder.class);
+        lookupProvider = parts.of(Adder.class);
         lookups = parts.of(UploadLookups.class);
         mergingAdder = new CallerPart<>(parts, MergingAdder.class);
         this.executors = executors;
@@ -151,6 +153,8 @@ final class AddRoutes {
     }
 
     private FoundBlocks lookUp(EndpointCall call) throws IOException {
+        // The adder is activated at its first use, and registers the lookups only then.
+        lookupProvider.now();
         return lookups.get().lookUp(call.exchange().caller(), Documents.fromMap(call.body(), BlockLookup.class));
     }
 
