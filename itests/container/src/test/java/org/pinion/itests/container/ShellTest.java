@@ -378,6 +378,16 @@ class ShellTest {
             }
         }
         openAndRefuse();
+        Await.until(
+                "the terminals' threads have ended",
+                LIMIT,
+                () -> {
+                    String threads =
+                            peer.service("shell", "-c", "shell:threads --list").expectSuccess();
+                    assertThat(threads).contains("FelixStartLevel");
+                    return threads.contains("SocketTerminal") ? threads : "";
+                },
+                peer::log);
     }
 
     @Test

@@ -52,6 +52,9 @@ final class ShellSession {
 
     private final SessionFactory sessions;
     private final FrameQueue frames;
+    /** Karaf's close interrupts the console's thread, so that thread must not return to its pool while another one closes. */
+    private final Object closingConsole = new Object();
+
     private Running running = new Running();
     private @Nullable Script script;
     private @Nullable Session console;
@@ -172,11 +175,11 @@ final class ShellSession {
         try {
             String[] words = settings.split(" ", 3);
             boolean usable = words.length == 3 && words[2].matches(TERMINAL_TYPE);
+            prepare(history);
             InputQueue typed = new InputQueue();
             SocketTerminal screen =
                     new SocketTerminal(usable ? words[2] : "dumb", typed, frames.stream(Kind.OUT), this::leaveStuckJob);
             screen.setSize(size(settings));
-            prepare(history);
             PrintStream out = new PrintStream(screen.output(), true, StandardCharsets.UTF_8);
             Session current = begin(screen, out);
             if (current != null) {
@@ -191,13 +194,15 @@ final class ShellSession {
             frames.putSurely(ShellFrame.of(Kind.ERR, "error the shell cannot be opened: " + e.getMessage() + "\n"));
             return ShellFrame.of(Kind.STATUS, Integer.toString(ShellFailure.FAILED));
         } finally {
+            closeConsole();
             all.end();
         }
         return ShellFrame.of(Kind.STATUS, "0");
     }
 
-    private synchronized @Nullable Session begin(SocketTerminal screen, PrintStream out) {
+    private synchronized @Nullable Session begin(SocketTerminal screen, PrintStream out) throws IOException {
         if (closed) {
+            screen.close();
             return null;
         }
         terminal = screen;
@@ -311,12 +316,10 @@ final class ShellSession {
     /** Ends everything. */
     void close() {
         Running line;
-        Session shown;
         SocketTerminal screen;
         synchronized (this) {
             closed = true;
             line = running;
-            shown = console;
             screen = terminal;
         }
         line.interrupt();
@@ -328,8 +331,18 @@ final class ShellSession {
                 LOG.debug("cannot close the terminal of a shell", e);
             }
         }
+        closeConsole();
+    }
+
+    private void closeConsole() {
+        Session shown;
+        synchronized (this) {
+            shown = console;
+        }
         if (shown != null) {
-            shown.close();
+            synchronized (closingConsole) {
+                shown.close();
+            }
         }
     }
 }

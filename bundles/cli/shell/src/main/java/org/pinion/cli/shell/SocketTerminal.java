@@ -55,6 +55,13 @@ final class SocketTerminal extends ExternalTerminal implements Terminal, Screen.
         }
     }
 
+    /** JLine's own thread reads the input until it ends. */
+    @Override
+    protected void doClose() throws IOException {
+        typed.close();
+        super.doClose();
+    }
+
     void resize(Size size) {
         setSize(size);
         raise(Signal.WINCH);
