@@ -186,11 +186,8 @@ public final class RaftConsensus extends StoredRecords
     }
 
     private void partsChanged() {
-        try {
-            lane.execute(this::useStorage);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("closed: {}", e.getMessage());
-        }
+        // Writes that wait for the engine can fill the lane.
+        lane.executeAlways(this::useStorage);
     }
 
     /** Restarts an engine that stopped on its own, for example on a full disk, unless this peer was removed. */
