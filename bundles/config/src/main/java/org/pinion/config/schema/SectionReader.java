@@ -176,8 +176,7 @@ public final class SectionReader {
 
     /** Applies the rules; {@code form} precedes the range in the message. */
     private @Nullable Object checked(SettingKey key, @Nullable Object value, String form) {
-        // Without a fixed default, 0 lets the component choose, whatever the range is.
-        if (value == null || (key.zeroIsDefault() && value.equals(0L) && value.equals(key.fallback()))) {
+        if (value == null || key.isAutomatic(value)) {
             return value;
         }
         for (SettingKey.Rule rule : key.rules()) {

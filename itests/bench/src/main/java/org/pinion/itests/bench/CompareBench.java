@@ -146,7 +146,10 @@ final class CompareBench {
         rounds.run(CompareRow.START, node, side -> whenIdle(side).start());
         rounds.run(CompareRow.FIRST, node, side -> {
             whenIdle(side).restart();
-            return of(side).pins("the first " + CompareTurns.scaled(FIRST_PINS), 1, FIRST_PINS);
+            int count = CompareTurns.scaled(FIRST_PINS);
+            return concat(
+                    of(side).pins("the first " + count, 1, FIRST_PINS),
+                    of(side).pins("the next " + count, CLIENTS, FIRST_PINS));
         });
         rounds.run(
                 CompareRow.WARM,
