@@ -149,46 +149,46 @@
     <pinion.test.reporting>junit.platform.reporting.open.xml.enabled = false</pinion.test.reporting>
 
     <acme4j.version>4.0.0</acme4j.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <asm.version>9.11.1</asm.version>
-    <assertj.version>3.27.6</assertj.version>
-    <bnd.version>7.3.0</bnd.version>
+    <assertj.version>3.27.7</assertj.version>
+    <bnd.version>7.5.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <bytebuddy.version>1.18.17</bytebuddy.version>
     <commonmark.version>0.33.0</commonmark.version>
-    <cyclonedx.version>11.0.1</cyclonedx.version>
+    <cyclonedx.version>12.2.0</cyclonedx.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <h2.version>2.4.240</h2.version>
+    <h2.version>2.5.252</h2.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jackson.annotations.version>2.22</jackson.annotations.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson.annotations.version>2.23</jackson.annotations.version>
     <jetty.version>12.1.16</jetty.version>
     <jline.version>3.30.6</jline.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <junit.version>5.14.1</junit.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <junit.version>5.14.5</junit.version>
     <karaf.version>4.4.10</karaf.version>
     <mimedb.version>1.54.0</mimedb.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
     <msgpack.version>0.9.12</msgpack.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <nimbus.version>10.10</nimbus.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <nullaway.version>0.12.15</nullaway.version>
-    <opentelemetry.version>1.57.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>4.33.1</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <selenium.version>4.53.0</selenium.version>
     <snakeyaml.version>3.2</snakeyaml.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <spotbugs.version>4.9.8</spotbugs.version>
-    <standardwebhooks.version>1.1.1</standardwebhooks.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <spotbugs.version>4.10.5</spotbugs.version>
+    <standardwebhooks.version>1.3.0</standardwebhooks.version>
   </properties>
 
   <dependencyManagement>
