@@ -16,6 +16,7 @@ package org.pinion.rpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +31,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamInput;
 import org.pinion.libp2p.api.StreamOutput;
@@ -246,7 +248,12 @@ public final class RpcCaller implements RpcClient {
         if (cause instanceof RpcException known) {
             return known;
         }
-        String text = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+        // An operator needs the reason why the last dial failed, not the backoff that follows it.
+        Throwable reason =
+                cause instanceof NetworkException network && network.reason() == NetworkException.Reason.BACK_OFF
+                        ? Objects.requireNonNullElse(cause.getCause(), cause)
+                        : cause;
+        String text = reason.getMessage() == null ? reason.getClass().getSimpleName() : reason.getMessage();
         RpcException failure = new RpcException(Kind.CLIENT, method + " on " + peer + ": " + text);
         failure.initCause(cause);
         return failure;

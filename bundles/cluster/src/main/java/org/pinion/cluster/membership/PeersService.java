@@ -155,7 +155,15 @@ final class PeersService implements Peers {
     private PeerInfo offline(PeerId member) {
         String name = directory.name(member);
         String error = (name.isEmpty() ? "this member" : name) + " has been " + directory.describeOffline(member);
-        return new PeerInfo(member, List.of(), List.of(), List.of(), "", "", "", error, null, name);
+        return failed(member, error);
+    }
+
+    private PeerInfo failed(PeerId member, String error) {
+        String name = directory.name(member);
+        // The row has the ID already.
+        String reason = error.replace(RpcMethods.CLUSTER_ID + " on " + member + ": ", "");
+        String shown = name.isEmpty() ? reason : reason.replace(member.toString(), name);
+        return new PeerInfo(member, List.of(), List.of(), List.of(), "", "", "", shown, null, name);
     }
 
     /** Asks a member for its identity; completes with null if the member does not trust this peer. */
@@ -168,7 +176,7 @@ final class PeersService implements Peers {
         return answer.handle((info, failure) -> {
                     if (failure == null) {
                         return info == null
-                                ? PeerInfo.failed(member, "empty response")
+                                ? failed(member, "empty response")
                                 : info.withProblems(directory.problems(member))
                                         .withReachability(directory.reachability(member));
                     }
@@ -178,7 +186,7 @@ final class PeersService implements Peers {
                     ClusterException cause = ClusterException.of(failure);
                     return RpcFailures.isUnauthorized(cause)
                             ? null
-                            : PeerInfo.failed(member, String.valueOf(cause.getMessage()));
+                            : failed(member, String.valueOf(cause.getMessage()));
                 })
                 .toCompletableFuture();
     }

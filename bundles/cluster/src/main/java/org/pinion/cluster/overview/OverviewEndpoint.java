@@ -14,6 +14,7 @@
 package org.pinion.cluster.overview;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.copies.UnderReplicatedPinService;
 import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.common.Waits;
@@ -47,6 +49,7 @@ import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
+import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
@@ -86,6 +89,7 @@ public final class OverviewEndpoint implements EndpointProvider, FreeSpace {
                         "Overview",
                         "/overview",
                         "Shows members, usable space, pins short of copies, running jobs and problems")
+                .permission(Permission.READ)
                 .response(Documents.json(ClusterOverview.class))
                 .command(EndpointCommand.of("overview")
                         .example("{}", "shows whether the cluster needs attention")
@@ -98,23 +102,26 @@ public final class OverviewEndpoint implements EndpointProvider, FreeSpace {
         ClusterSettings settings = local.part(ClusterConfig.class).get().settings();
         List<PeerNames.Member> live = names.live();
         Set<PeerId> writers = writers(live);
+        List<PeerJobs> busy = jobs.apply(List.copyOf(writers)).stream()
+                .map(OverviewEndpoint::shown)
+                .toList();
+        // A member's last ping outlives it by up to two intervals.
+        Set<PeerId> unreachable = busy.stream()
+                .filter(peer -> peer.outcome().equals("unreachable"))
+                .map(PeerJobs::peer)
+                .collect(Collectors.toSet());
         List<OverviewMember> rows = members.current().stream()
                 .filter(peer -> writers.contains(peer)
                         || !names.isAlive(peer)
                         || (peer.equals(local.id()) && !settings.followerMode()))
-                .map(peer -> member(peer, names))
+                .map(peer -> member(peer, names, names.isAlive(peer) && !unreachable.contains(peer)))
                 .sorted(Comparator.comparing(OverviewMember::peername))
                 .toList();
         int followers = live.size() - writers.size();
         Long usable = usableBytes(settings, writers);
-        List<PeerJobs> busy = jobs.apply(List.copyOf(writers)).stream()
-                .map(OverviewEndpoint::shown)
-                .toList();
+
         OverviewPins pins = countPins();
-        List<OverviewProblem> problems = local.part(ClusterHealth.class).get().problems().stream()
-                .map(problem ->
-                        new OverviewProblem(problem.peer(), names.name(problem.peer()), problem.code(), problem.text()))
-                .toList();
+        List<OverviewProblem> problems = problems(rows, names);
         String message = new OverviewText()
                 .members(rows, followers)
                 .space(usable, settings)
@@ -125,13 +132,34 @@ public final class OverviewEndpoint implements EndpointProvider, FreeSpace {
         return new ClusterOverview(rows, followers, usable, pins, busy, problems, message);
     }
 
-    private OverviewMember member(PeerId peer, PeerNames names) {
+    /** Health waits before it reports a member, so that a restart raises no alert. This screen shows the present moment. */
+    private List<OverviewProblem> problems(List<OverviewMember> rows, PeerNames names) {
+        List<OverviewProblem> problems = local.part(ClusterHealth.class).get().problems().stream()
+                .map(problem ->
+                        new OverviewProblem(problem.peer(), names.name(problem.peer()), problem.code(), problem.text()))
+                .collect(Collectors.toCollection(ArrayList::new));
+        for (OverviewMember member : rows) {
+            boolean isReported = problems.stream()
+                    .anyMatch(problem -> problem.peer().equals(member.peer())
+                            && problem.code().equals(ProblemCodes.PEER_AWAY));
+            if (!member.online() && member.state().equals("active") && !isReported) {
+                problems.add(new OverviewProblem(
+                        member.peer(),
+                        member.peername(),
+                        ProblemCodes.PEER_AWAY,
+                        "it does not respond; start it, or check the network"));
+            }
+        }
+        return problems;
+    }
+
+    private OverviewMember member(PeerId peer, PeerNames names, boolean isOnline) {
         Optional<PeerSpace> space = space(peer);
         return new OverviewMember(
                 peer,
                 names.name(peer),
                 state(peer),
-                names.isAlive(peer),
+                isOnline,
                 names.offlineSince(peer).orElse(null),
                 space.map(PeerSpace::used).orElse(null),
                 space.map(PeerSpace::capacity).orElse(null));

@@ -90,7 +90,7 @@ final class OverviewText {
             peer.jobs()
                     .forEach(job -> items.add(job.name() + " on " + peer.peername() + ": " + job.state()
                             + (job.progress().isEmpty() ? "" : ", " + job.progress())));
-            if (!peer.error().isEmpty() && !peer.outcome().equals("unsupported")) {
+            if (peer.outcome().equals("failed")) {
                 items.add("unknown on " + peer.peername() + ": " + peer.error());
             }
         }

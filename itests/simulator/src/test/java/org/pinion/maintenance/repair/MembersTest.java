@@ -206,4 +206,12 @@ class MembersTest extends RepairFixture {
         cluster.settle();
         assertThat(members(2)).containsExactly("peer0", "peer2");
     }
+
+    @Test
+    void aMemberThatHasJustStoppedIsOfflineInTheOverview() {
+        start(3);
+        cluster.peer(2).kill();
+
+        assertThat(overview()).contains("2 of 3 online", "peer-away on peer2").doesNotContain("unknown on");
+    }
 }
