@@ -159,14 +159,14 @@ public final class Listeners {
         });
     }
 
-    /** A wrong secret is an operator's concern, but not one line per attempt. */
+    /** A wrong secret is no warning here, because other clusters on the local network dial every peer that they discover. */
     private void report(Multiaddr remote, Throwable error) {
         if (!(error instanceof NetworkException known)) {
             LOG.debug("inbound {}", error.getMessage());
             return;
         }
         if (known.reason() == Reason.SECRET_DIFFERS && isNews(remote)) {
-            LOG.warn("inbound {}", known.getMessage());
+            LOG.info("inbound {}", known.getMessage());
         } else {
             LOG.debug("inbound {}", known.getMessage());
         }
