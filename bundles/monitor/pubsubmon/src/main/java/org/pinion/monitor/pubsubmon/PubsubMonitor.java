@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -79,8 +80,12 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
     private static final int MAX_QUEUED = 16;
     private static final Duration STOOD_STILL = Duration.ofSeconds(2);
 
-    /** Among more subscribers, enough periodic metrics arrive soon, and a round from each for every newcomer would be costly. */
-    private static final int MAX_PEERS_FOR_EARLY_METRICS = 8;
+    /** Among more subscribers, a round from each for every newcomer would be costly, so newcomers share a delayed round. */
+    private static final int MAX_PEERS_FOR_IMMEDIATE_ROUND = 8;
+
+    private static final Duration ROUND_DELAY_PER_PEER = Duration.ofMillis(100);
+
+    private final AtomicBoolean roundIsPending = new AtomicBoolean();
 
     private final Executors executors;
     private final SteadyClock clock;
@@ -190,8 +195,18 @@ public final class PubsubMonitor implements Monitor, PeerClocks {
 
     /** A new subscriber has missed this peer's metrics, and cannot allocate to it without them. */
     private void publishForNewSubscriber(Topic metrics) {
+        int peers = metrics.peers().size();
+        if (peers <= MAX_PEERS_FOR_IMMEDIATE_ROUND) {
+            publishRound();
+        } else if (roundIsPending.compareAndSet(false, true)) {
+            lane.schedule(ROUND_DELAY_PER_PEER.multipliedBy(peers), this::publishRound);
+        }
+    }
+
+    private void publishRound() {
+        roundIsPending.set(false);
         InformerTrigger trigger = informers.now();
-        if (trigger != null && metrics.peers().size() <= MAX_PEERS_FOR_EARLY_METRICS) {
+        if (trigger != null) {
             trigger.measureSoon();
         }
     }

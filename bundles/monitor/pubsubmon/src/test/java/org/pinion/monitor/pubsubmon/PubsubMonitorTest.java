@@ -65,7 +65,7 @@ class PubsubMonitorTest {
     }
 
     @Test
-    void newSubscriberGetsMetricsAtOnceUnlessTheClusterIsLarge() {
+    void newSubscribersGetMetricsAtOnceOrShareARoundInALargeCluster() {
         AtomicInteger rounds = new AtomicInteger();
         services.put(InformerTrigger.class, rounds::incrementAndGet);
         join(topic.pubsub());
@@ -78,6 +78,12 @@ class PubsubMonitorTest {
             topic.addPeer(peer(number));
         }
         assertThat(rounds).hasValue(8);
+        executors.advance(Duration.ofSeconds(1));
+        assertThat(rounds).hasValue(9);
+
+        topic.addPeer(peer(30));
+        executors.advance(Duration.ofSeconds(3));
+        assertThat(rounds).hasValue(10);
     }
 
     @Test
