@@ -53,17 +53,10 @@ public final class JsonTree {
                 throw new IllegalArgumentException("expected an object, that is a text that starts with {");
             }
             Map<String, @Nullable Object> object = object(in);
-            if (in.nextToken() != null) {
-                throw new IllegalArgumentException("text after the object in line "
-                        + in.currentTokenLocation().getLineNr());
-            }
+            requireEnd(in, "object");
             return object;
-        } catch (JsonProcessingException e) {
-            var place = e.getLocation();
-            String where = place == null ? "" : " in line " + place.getLineNr() + ", column " + place.getColumnNr();
-            throw new IllegalArgumentException(withoutSource(Redaction.redact(e.getOriginalMessage())) + where);
         } catch (IOException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
+            throw invalid(e);
         }
     }
 
@@ -73,11 +66,35 @@ public final class JsonTree {
      * @throws IllegalArgumentException if the text is none
      */
     public static @Nullable Object parseValue(String text) {
-        Map<String, @Nullable Object> holder = parseObject("{\"value\":" + text + "}");
-        if (holder.size() != 1) {
-            throw new IllegalArgumentException("expected one value");
+        try (JsonParser in = FACTORY.createParser(text)) {
+            if (in.nextToken() == null) {
+                throw new IllegalArgumentException("expected one value");
+            }
+            Object value = value(in);
+            requireEnd(in, "value");
+            return value;
+        } catch (IOException e) {
+            throw invalid(e);
         }
-        return holder.get("value");
+    }
+
+    private static void requireEnd(JsonParser in, String what) throws IOException {
+        if (in.nextToken() != null) {
+            throw new JsonSyntaxException(
+                    "text after the " + what,
+                    "line " + in.currentTokenLocation().getLineNr());
+        }
+    }
+
+    private static IllegalArgumentException invalid(IOException failure) {
+        if (!(failure instanceof JsonProcessingException json)) {
+            return new IllegalArgumentException(failure.getMessage(), failure);
+        }
+        String reason = withoutSource(Redaction.redact(json.getOriginalMessage()));
+        var place = json.getLocation();
+        return place == null
+                ? new IllegalArgumentException(reason)
+                : new JsonSyntaxException(reason, "line " + place.getLineNr() + ", column " + place.getColumnNr());
     }
 
     /** Jackson names other places by what it read from, which says nothing about a file: only line and column stay. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.pinion.config.file.JsonSyntaxException;
 import org.pinion.config.file.JsonTree;
 
 /** Parses the value that a command assigns to a key, a group of keys or a section. An object assigns each of its keys. */
@@ -47,7 +48,9 @@ public final class AssignedValues {
      */
     public static Map<String, @Nullable Object> parse(String name, String text, @Nullable Section section) {
         AssignedValues assigned = new AssignedValues(label(name), section);
-        assigned.assign(name.equals(assigned.label) ? "" : name.substring(assigned.label.length() + 1), text.strip());
+        assigned.assign(
+                name.equals(assigned.label) ? "" : name.substring(assigned.label.length() + 1),
+                text.replaceFirst("^\uFEFF", "").strip());
         return assigned.values;
     }
 
@@ -76,11 +79,16 @@ public final class AssignedValues {
 
     /** The parser's message is left out, because it may quote a secret. */
     private Map<?, ?> object(String path, String text) {
-        if (jsonOrText(text) instanceof Map<?, ?> object) {
-            return object;
+        String name = path.isEmpty() ? label : label + "." + path;
+        if (!text.startsWith("{")) {
+            throw new IllegalArgumentException(name + " holds several keys: name one of them, or give a JSON object");
         }
-        throw new IllegalArgumentException((path.isEmpty() ? label : label + "." + path)
-                + " holds several keys: name one of them, or give a JSON object (the value is not one)");
+        try {
+            return JsonTree.parseObject(text);
+        } catch (JsonSyntaxException e) {
+            throw new IllegalArgumentException("the JSON object for " + name + " is malformed in " + e.position()
+                    + "; keys and texts need double quotes, and no comma may follow the last item");
+        }
     }
 
     private @Nullable Object value(Section schema, String path, String text) {
