@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.pinion.client.TextTable;
 import org.pinion.client.catalogue.json.ReadableValues;
@@ -86,6 +87,18 @@ record ListFormat<T>(
                 case OLD_JSON -> array(call, sorted(call, rows));
                 case TEXT, JSON -> print(call, rows);
             }
+        }
+    }
+
+    /** Prints a list of pins. A user's list lacks the pins of their sites, so an empty one says where those are. */
+    void showAllPins(CommandRun call, Cursor<T> all) {
+        AtomicBoolean isEmpty = new AtomicBoolean(true);
+        showAll(call, all.map(row -> {
+            isEmpty.set(false);
+            return row;
+        }));
+        if (isEmpty.get() && call.isForPeople() && !call.given("filter") && !call.given("name")) {
+            call.note("You have no pins. If you have published a site, \"names ls\" shows it.");
         }
     }
 

@@ -295,7 +295,7 @@ final class PinCommands {
         } else {
             StringJoiner words = new StringJoiner(",");
             types.forEach(type -> words.add(type.text()));
-            listing(call).showAll(call, call.pins().allocations(types.isEmpty() ? "all" : words.toString()));
+            listing(call).showAllPins(call, call.pins().allocations(types.isEmpty() ? "all" : words.toString()));
         }
     }
 

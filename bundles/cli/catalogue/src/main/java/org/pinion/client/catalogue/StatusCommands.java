@@ -122,7 +122,7 @@ final class StatusCommands {
         } else if (cids.size() == 1) {
             listing(call).show(call, call.statuses().status(cids.get(0), call.flag("local")));
         } else {
-            listing(call).showAll(call, ask(call, cids, filter));
+            listing(call).showAllPins(call, ask(call, cids, filter));
         }
     }
 
