@@ -50,10 +50,33 @@ export function isNews(event) {
   return event.type !== 'status_changed' || kind(event.status) === 'bad' || event.status === 'pinned';
 }
 
+/**
+ * Drops a pin's earlier write and its success if the same follows within a minute, because a publish writes its pin twice.
+ *
+ * @template {{type: string, at: string, cid?: string, status?: string, pin?: {cid: string}}} E
+ * @param {E[]} events the newest first
+ * @returns {E[]}
+ */
+function withoutRepeats(events) {
+  const shownAt = new Map();
+  return events.filter(({type, at, status, pin, cid = pin?.cid}) => {
+    if (type === 'pin_removed') {
+      shownAt.delete(`pin_added ${cid}`);
+      shownAt.delete(`status_changed ${cid}`);
+    } else if (type === 'pin_added' || status === 'pinned') {
+      if (shownAt.get(`${type} ${cid}`) - Date.parse(at) < SAME_INCIDENT_MS) {
+        return false;
+      }
+      shownAt.set(`${type} ${cid}`, Date.parse(at));
+    }
+    return true;
+  });
+}
+
 /** Merges the repeated failures of a pin, and the alerts of one incident, into the newest of them as `merged`. */
 export function condense(events) {
   const newest = new Map();
-  return events.flatMap((event) => {
+  return withoutRepeats(events).flatMap((event) => {
     const isFailure = event.type === 'status_changed' && kind(event.status) === 'bad';
     const key = isFailure ? `${event.cid} ${event.status}` : event.type === 'alert' && isProblem(event.alert) && causeOf(report(event.alert));
     if (!key) {

@@ -14,7 +14,7 @@
 
 /* Draws the connections between the peers, and between their IPFS nodes. */
 
-import {s} from './dom.js';
+import {h, s} from './dom.js';
 import {colour, nameOf} from './cluster.js';
 import {peerNames, plural} from './text.js';
 
@@ -112,6 +112,12 @@ export function drawGraph(graph, members) {
   drawing.addEventListener('pointerover', (event) => highlight(drawing, event.target.closest('.node')?.dataset.id));
   drawing.addEventListener('pointerleave', () => highlight(drawing, null));
   return {drawing, summary, missing};
+}
+
+/** @returns {HTMLElement} what the lines of the drawing mean */
+export function graphLegend() {
+  return h('ul', {class: 'legend keys', 'aria-label': 'Legend'},
+      h('li', {class: 'key cluster'}, 'between peers'), h('li', {class: 'key ipfs'}, 'between IPFS nodes'), h('li', {class: 'key broken'}, 'down'));
 }
 
 /** Dims all lines but those of one peer. */

@@ -19,7 +19,7 @@ import {rate, spark} from './chart.js';
 import {every, members} from './cluster.js';
 import {h, show} from './dom.js';
 import {condense, eventRow, isNews} from './events.js';
-import {drawGraph} from './graph.js';
+import {drawGraph, graphLegend} from './graph.js';
 import {beforePaint, events, listen} from './live.js';
 import {copiesOf} from './options.js';
 import {problemRow, reportsOf, withFailedPins} from './problems.js';
@@ -89,7 +89,7 @@ export function overview({root, signal}) {
       h('div', {class: 'hero', 'aria-live': 'polite'}, title, trouble),
       h('div', {class: 'facts'}, Object.values(facts).map((one) => one.element)),
       h('div', {class: 'dashboard'}, attention,
-          h('section', {class: 'card connections'}, h('header', null, h('h2', null, 'Connections'), links), map),
+          h('section', {class: 'card connections'}, h('header', null, h('h2', null, 'Connections'), links), map, graphLegend()),
           h('section', {class: 'card latest'}, h('header', null, h('h2', null, 'Recent activity'), h('a', {href: '#/activity'}, 'Show all')), feed)));
 
   const showEvents = () => {

@@ -17,7 +17,7 @@
 import {get} from './api.js';
 import {colour, every, members, nameOf} from './cluster.js';
 import {button, copy, h, show} from './dom.js';
-import {drawGraph} from './graph.js';
+import {drawGraph, graphLegend} from './graph.js';
 import {openInvitation} from './invite.js';
 import {list} from './lists.js';
 import {listen} from './live.js';
@@ -102,8 +102,7 @@ export function peers({root, signal}) {
   show(root,
       h('div', {class: 'title'}, h('h1', null, 'Peers'), total, button('Invite a peer', {icon: 'peers', 'data-needs': 'admin', onclick: openInvitation})),
       problem, cards,
-      h('section', {class: 'card'}, h('header', null, h('h2', null, 'Connections'), summary), map, gaps,
-          h('ul', {class: 'legend keys'}, h('li', {class: 'key cluster'}, 'cluster'), h('li', {class: 'key ipfs'}, 'IPFS'), h('li', {class: 'key broken'}, 'down'))));
+      h('section', {class: 'card'}, h('header', null, h('h2', null, 'Connections'), summary), map, gaps, graphLegend()));
   const action = actionButtons(() => refresh());
   const refresh = every(signal, 10, async () => {
     const [all, facts] = await Promise.all([members(signal), loadFacts(signal)]);
