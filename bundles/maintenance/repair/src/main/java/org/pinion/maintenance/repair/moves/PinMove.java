@@ -77,6 +77,16 @@ final class PinMove {
         }
     }
 
+    private enum Phase {
+        /** It surveys, plans, writes, or waits for a fetch. */
+        RUNNING,
+        /** The plan lacks its targets until it is known how much of the pin they have. */
+        MEASURING,
+        /** New targets were written, and the next survey is their first. */
+        FETCH_STARTED,
+        ENDED
+    }
+
     private record Step(Pin pin, CopySurvey survey, AllocationPlan plan) {}
 
     final Cid cid;
@@ -98,13 +108,13 @@ final class PinMove {
     private long changedNanos;
     private int copied;
     private int conflicts;
+    private Phase phase = Phase.RUNNING;
+
+    // What has happened so far. Each of these is set once, in any phase.
     private boolean written;
     private boolean impatient;
-    private boolean measuring;
-    private boolean newlyFetching;
     private boolean stalledOnce;
     private boolean underReplicated;
-    private boolean over;
 
     PinMove(MovesJob moves, Cid cid, @Nullable PinNeed need, @Nullable Proposal proposal) {
         this.moves = moves;
@@ -145,8 +155,8 @@ final class PinMove {
 
     private void surveyed(Pin pin, CopySurvey survey) {
         ClusterSnapshot cluster = moves.cluster.get();
-        if (newlyFetching) {
-            newlyFetching = false;
+        if (phase == Phase.FETCH_STARTED) {
+            enter(Phase.RUNNING);
             moves.rounds.fetchSurveyed(survey.complete(fetches.keySet()) == fetches.size());
         }
         if (survey.disputed()) {
@@ -168,8 +178,8 @@ final class PinMove {
                 ? AllocationPlan.of(
                         pin, survey, cluster, moves.view(), abandoned, (holders, count) -> choose(pin, holders, count))
                 : proposed(pin, survey, proposal.move);
-        if (measuring) {
-            measuring = false;
+        if (phase == Phase.MEASURING) {
+            enter(Phase.RUNNING);
             later(this::step);
         } else if (plan == null
                 || (!plan.added().isEmpty() && (!cluster.suspension().isEmpty() || parts.isBlocked(cid)))) {
@@ -228,8 +238,8 @@ final class PinMove {
         if (measurement == null) {
             measurement = parts.space.measure(pin, bytes);
         }
-        measuring = !measurement.isDone();
-        if (measuring) {
+        enter(measurement.isDone() ? Phase.RUNNING : Phase.MEASURING);
+        if (phase == Phase.MEASURING) {
             return List.of();
         }
         measurement = null;
@@ -352,7 +362,7 @@ final class PinMove {
         } else if (step.plan.added().isEmpty()) {
             later(() -> poll(step.pin.withAllocations(allocations)));
         } else {
-            newlyFetching = true;
+            enter(Phase.FETCH_STARTED);
             moves.rounds.fetchBegan();
             after(Duration.ZERO, this::step);
         }
@@ -403,8 +413,14 @@ final class PinMove {
         }));
     }
 
+    private void enter(Phase next) {
+        if (phase != Phase.ENDED) {
+            phase = next;
+        }
+    }
+
     private void guarded(Runnable task) {
-        if (over) {
+        if (phase == Phase.ENDED) {
             return;
         }
         try {
@@ -417,10 +433,10 @@ final class PinMove {
     }
 
     void end(boolean settled) {
-        if (over) {
+        if (phase == Phase.ENDED) {
             return;
         }
-        over = true;
+        enter(Phase.ENDED);
         resumption = null;
         String reason = proposal == null ? Objects.requireNonNull(need).reason() : proposal.source.reason();
         moves.ended(this, new MoveResult(cid, reason, settled, bytes, copied, Set.copyOf(dropped), underReplicated));
