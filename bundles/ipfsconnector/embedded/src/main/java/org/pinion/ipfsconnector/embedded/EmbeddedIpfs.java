@@ -15,7 +15,6 @@ package org.pinion.ipfsconnector.embedded;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,9 +39,6 @@ import org.pinion.ipfsconnector.embedded.network.BrowserAccess;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.network.NetworkReader;
 import org.pinion.ipfsconnector.embedded.network.PeeringJob;
-import org.pinion.ipfsconnector.embedded.pinning.PinBatcher;
-import org.pinion.ipfsconnector.embedded.pinning.Pinner;
-import org.pinion.ipfsconnector.embedded.pinstore.PinSizeScan;
 import org.pinion.ipfsconnector.embedded.providing.NodeRoutingService;
 import org.pinion.ipfsconnector.embedded.push.PushService;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
@@ -69,7 +65,6 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.capacity.PinMeter;
-import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.datastore.Datastore;
@@ -78,7 +73,6 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.health.Reach;
@@ -108,7 +102,6 @@ import org.pinion.spi.ipfsnode.NodeRouting;
 import org.pinion.spi.names.IpnsTransport;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.replication.PushStream;
@@ -117,7 +110,8 @@ import org.pinion.toolkit.guard.Guards;
 
 /**
  * An in-process IPFS node. It has its own libp2p host on the public network, stores blocks and pins in the peer's
- * datastore, and exchanges blocks with other nodes by bitswap.
+ * datastore, and exchanges blocks with other nodes by bitswap. This class connects the parts and delegates to them; it implements
+ * all contracts because callers find a connector's optional abilities by its type.
  */
 @Component(
         service = {
@@ -159,11 +153,6 @@ public final class EmbeddedIpfs
                 UnavailableCopies,
                 FigureSource {
 
-    /** How long the node may be unreachable before that is reported; a relay may be found, or a router may restart. */
-    private static final Duration UNREACHABLE_GRACE = Duration.ofMinutes(5);
-
-    private static final int PIN_THREADS = 64;
-    private static final int WAITING_PINS = 100_000;
     private static final int READ_THREADS = 8;
     private static final int WAITING_READS = 1024;
 
@@ -172,9 +161,8 @@ public final class EmbeddedIpfs
     private final Executors executors;
     private final IpfsNetwork network;
     private final @Nullable BrowserAccess browsers;
-    private final LastingProblem unreachable;
-    private final Workers pinners;
-    private final PinBatcher batcher;
+    private final NodeProblems problems;
+    private final PinScheduler pins;
     private final BlockIntake intake;
     private final BlockLeaseService leases;
     private final PinIndexService index;
@@ -183,14 +171,14 @@ public final class EmbeddedIpfs
     private final PushService push;
     private final NodeRoutingService routes;
     private final Parts parts;
-    private final Part<SizeRecorder> sizes;
+
     private final Guards guards;
     private final CurrentRepo repos;
     private final DamageJobs repairs;
     private final NodeGc gc;
     private final Cancellable retrieval;
     private final Cancellable localPins;
-    private final UnreplicatedPins unreplicated;
+
     private volatile boolean isOpen;
 
     /**
@@ -210,7 +198,6 @@ public final class EmbeddedIpfs
         this.settings = EmbeddedSettings.of(properties);
         this.executors = executors;
         parts = new Parts(context);
-        sizes = parts.of(SizeRecorder.class);
         guards = new Guards(parts);
         repos = new CurrentRepo(parts.of(Datastore.class), this::open);
         ticks = new InformerTicks(settings.informerTriggerInterval(), parts.of(InformerTrigger.class));
@@ -237,13 +224,7 @@ public final class EmbeddedIpfs
             parts.close();
             throw e;
         }
-        unreachable = new LastingProblem("ipfs-unreachable", UNREACHABLE_GRACE, executors);
-        pinners = executors.workers("ipfsconnector.embedded.pin", PIN_THREADS, WAITING_PINS);
-        batcher = new PinBatcher(
-                executors.workers("ipfsconnector.embedded.pin-batch", 1, WAITING_PINS),
-                this::pinnerOrNull,
-                guards,
-                sizes);
+        pins = new PinScheduler(repos, guards, parts, executors);
         intake = new BlockIntake(repos, network, ticks, executors);
         index = new PinIndexService(repos, parts, executors);
         readers = executors.workers("ipfsconnector.embedded", READ_THREADS, WAITING_READS);
@@ -252,8 +233,13 @@ public final class EmbeddedIpfs
         repairs = new DamageJobs(this::repoOrNull, parts, executors);
         push = new PushService(network, verified -> intake.store(verified, true), executors);
         gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network), parts, executors);
-        LocalPins local = new LocalPinService(repos, pin -> pinAlone(pin, true, new CompletableFuture<>()));
-        unreplicated = new UnreplicatedPins(local, parts, executors);
+        LocalPins local = new LocalPinService(repos, pins::pinLocally);
+        problems = new NodeProblems(
+                settings.isPrivate() ? null : network,
+                routes,
+                browsers,
+                new UnreplicatedPins(local, parts, executors),
+                executors);
         isOpen = true;
         leases = new BlockLeaseService(repos, guards, parts, executors);
         parts.provide(NodePinIndex.class, index);
@@ -274,8 +260,7 @@ public final class EmbeddedIpfs
         repos.close();
         gc.close();
         repairs.close();
-        batcher.close();
-        pinners.close();
+        pins.close();
         intake.close();
         leases.close();
         readers.close();
@@ -327,36 +312,12 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Void> pin(Pin pin) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        batcher.pin(pin, result, () -> pinAlone(pin, false, result));
-        return result;
-    }
-
-    private CompletableFuture<Void> pinAlone(Pin pin, boolean isLocal, CompletableFuture<Void> result) {
-        pinners.call(IpfsNetwork.BUSY, () -> {
-                    if (!result.isDone()) {
-                        repos.get().pinner().pin(pin, isLocal, result, guards, sizes.now());
-                    }
-                    return null;
-                })
-                .whenComplete((none, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(failure);
-                    }
-                });
-        return result;
-    }
-
-    private @Nullable Pinner pinnerOrNull() {
-        NodeRepo current = repos.now();
-        return current == null ? null : current.pinner();
+        return pins.pin(pin);
     }
 
     @Override
     public CompletableFuture<Long> measure(Pin pin) {
-        CompletableFuture<Long> result = new CompletableFuture<>();
-        return pinners.call(
-                IpfsNetwork.BUSY, result, () -> PinSizeScan.measure(repos.get().blocks(), pin, result::isDone));
+        return pins.measure(pin);
     }
 
     @Override
@@ -467,21 +428,7 @@ public final class EmbeddedIpfs
 
     @Override
     public List<Problem> problems() {
-        List<Problem> all = new ArrayList<>(unreachable.look(
-                settings.isPrivate()
-                        ? null
-                        : reach().advice("the IPFS node", "ipfs_connector.embedded.announce_multiaddresses")));
-        all.addAll(routes.problems());
-        all.addAll(browsers == null ? List.of() : browsers.problems());
-        NodeRepo storage = repoOrNull();
-        if (storage != null) {
-            all.addAll(storage.blocks().problems());
-            all.addAll(storage.health().problems());
-            if (storage.pins().mayHaveLocalPins()) {
-                all.addAll(unreplicated.problems());
-            }
-        }
-        return all;
+        return problems.list(repoOrNull());
     }
 
     @Override
