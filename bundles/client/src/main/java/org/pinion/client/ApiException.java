@@ -45,7 +45,10 @@ public final class ApiException extends RuntimeException {
         return code == 404 && String.valueOf(getMessage()).matches("(404 page )?not found");
     }
 
-    /** Whether the route belongs to a feature that the peer has not installed. The message names that feature. */
+    /**
+     * Whether the route belongs to a feature that the peer has not installed. The message names that feature. Its first words are part
+     * of the protocol, because peers and clients of 0.1.0 have no other sign of it.
+     */
     public boolean isAbsentFeature() {
         return code == 404 && String.valueOf(getMessage()).startsWith("this request needs the feature ");
     }

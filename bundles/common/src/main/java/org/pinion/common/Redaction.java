@@ -76,6 +76,11 @@ public final class Redaction {
         return SECRET_NAME.matcher(name).matches();
     }
 
+    /** Whether a query parameter or header counts as secret by its name alone, on every path. A URL can hold credentials. */
+    public static boolean isSecretParameter(String name) {
+        return name.equals("url") || isSecretName(name);
+    }
+
     /** The user, the path and the query of a URL can all hold credentials. */
     private static String host(String afterScheme) {
         int authorityEnd = afterScheme.split("[/?#]", 2)[0].length();

@@ -45,6 +45,11 @@ public class ClusterException extends RuntimeException {
         return code;
     }
 
+    /** The HTTP status with which an API reports this failure, 400 to 599. */
+    public int httpStatus() {
+        return code.httpStatus();
+    }
+
     /**
      * The cluster's view of any failure: futures' wrappers are taken off, a {@code ClusterException} is returned as it
      * is, everything else becomes {@link ErrorCode#INTERNAL} with the text of its cause.

@@ -13,7 +13,7 @@
  */
 /** Records that every component type shares: pins, their status, metrics, identities and the one exception family. */
 @Export
-@Version("1.5.0")
+@Version("1.6.0")
 @NullMarked
 package org.pinion.spi;
 

@@ -40,4 +40,9 @@ public final class HttpStatusException extends ClusterException {
     public int status() {
         return status;
     }
+
+    @Override
+    public int httpStatus() {
+        return status;
+    }
 }

@@ -106,6 +106,11 @@ public interface HttpApi {
         return Optional.empty();
     }
 
+    /** The message of the status 404 for a path that has no route. Must not block. */
+    default String unknownRouteMessage(String path) {
+        return "not found";
+    }
+
     /** Answers what no route takes, an error of a handler, or a refused request, in the API's own form. */
     void fail(Exchange exchange, int status, String message);
 }

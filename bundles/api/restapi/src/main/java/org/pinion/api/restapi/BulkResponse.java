@@ -121,7 +121,7 @@ final class BulkResponse {
     void failed(long line, @Nullable Cid cid, ClusterException failure) {
         failed++;
         JsonRecords.error(
-                begin(line, cid).raw(",\"error\":"), failure.code().httpStatus(), String.valueOf(failure.getMessage()));
+                begin(line, cid).raw(",\"error\":"), failure.httpStatus(), String.valueOf(failure.getMessage()));
         end();
         reportProgress();
     }

@@ -28,7 +28,10 @@ import org.pinion.spi.endpoint.Endpoint;
 
 /** Reads the endpoints of a shipped bundle without a peer, for the build and for tests. */
 public final class DeclarationReader {
-    /** How a class file spells a method without parameters that returns a list of declarations. */
+    /**
+     * How a class file spells a method without parameters that returns a list of declarations. Only such classes are loaded, because
+     * reflection on the others would need every library of every bundle.
+     */
     private static final String SIGNATURE =
             "()Ljava/util/List<L" + Declaration.class.getName().replace('.', '/') + "<";
 

@@ -67,7 +67,7 @@ final class InProcessExchange extends ForwardingExchange {
     private CompletionStage<Void> failed(Throwable failure) {
         ClusterException error = ClusterException.of(failure);
         if (!isCommitted()) {
-            return Replies.error(caller, error.code().httpStatus(), error.getMessage());
+            return Replies.error(caller, error.httpStatus(), error.getMessage());
         }
         if (!hasErrorTrailer) {
             return CompletableFuture.failedFuture(error);

@@ -104,6 +104,11 @@ final class Legacy implements HttpApi {
         api.fail(exchange, status, message);
     }
 
+    @Override
+    public String unknownRouteMessage(String path) {
+        return api.unknownRouteMessage(path);
+    }
+
     /** The same exchange, whose request does not ask for the old shapes. */
     static Exchange unwanted(Exchange exchange) {
         return isWanted(exchange) ? accepting(exchange, "application/json") : exchange;

@@ -35,7 +35,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.pinion.common.RecoverySecrets;
+import org.pinion.common.Redaction;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
@@ -64,9 +64,6 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class PeerEndpoints implements EndpointRegistry, ProblemSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestApi.PID);
-
-    /** The secret parameters of the endpoints that may be deferred. Logs have to hide them on every path, from the start. */
-    private static final Set<String> DEFERRED_SECRETS = Set.of("url", RecoverySecrets.HEADER);
 
     private record Snapshot(
             long revision,
@@ -181,14 +178,15 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         }
     }
 
+    /** Requests are logged before a deferred endpoint is known, so its secrets must be recognizable by their names. */
     private static EndpointTable.Contribution checkSecrets(EndpointTable.Contribution contribution) {
         for (Endpoint endpoint : contribution.endpoints()) {
-            if (!DEFERRED_SECRETS.containsAll(endpoint.secretParameters())) {
+            if (!endpoint.secretParameters().stream().allMatch(Redaction::isSecretParameter)) {
                 return new EndpointTable.Contribution(
                         contribution.owner(),
                         List.of(),
-                        "PeerEndpoints.DEFERRED_SECRETS has to list " + endpoint.secretParameters() + " of "
-                                + endpoint);
+                        "the secret parameters " + endpoint.secretParameters() + " of " + endpoint
+                                + " need names that end in secret or token");
             }
         }
         return contribution;
@@ -253,7 +251,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
                             : before.get(0).since()));
         }
         Map<List<String>, Requirement> requirements = new HashMap<>();
-        Set<String> secrets = new HashSet<>(DEFERRED_SECRETS);
+        Set<String> secrets = new HashSet<>();
         for (Endpoint endpoint : table.endpoints()) {
             requirements.put(List.of(endpoint.name(), endpoint.method(), endpoint.path()), endpoint.requirement());
             secrets.addAll(endpoint.secretParameters());

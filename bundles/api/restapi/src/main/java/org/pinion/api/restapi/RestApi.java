@@ -146,10 +146,11 @@ public final class RestApi implements HttpApi {
 
     @Override
     public void fail(Exchange exchange, int status, String message) {
-        boolean hasNoRoute = status == 404 && message.equals("not found");
-        Replies.error(
-                exchange,
-                status,
-                hasNoRoute ? Replies.unknownRoute(exchange.request().path()) : message);
+        Replies.error(exchange, status, message);
+    }
+
+    @Override
+    public String unknownRouteMessage(String path) {
+        return Replies.unknownRoute(path);
     }
 }

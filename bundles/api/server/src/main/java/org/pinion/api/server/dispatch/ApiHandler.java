@@ -274,7 +274,7 @@ public final class ApiHandler {
             String missed = stoppedApis.find(
                     SocketConnector.address(request), exchange.request().method(), cleaned);
             if (missed == null) {
-                runner.refuse(exchange, 404, "not found", end);
+                runner.refuse(exchange, 404, api.unknownRouteMessage(path), end);
             } else {
                 exchange.baseHeader("Retry-After", "1");
                 runner.refuse(exchange, 503, missed + " is not running", end);

@@ -117,7 +117,7 @@ final class RouteRunner {
 
     private void failed(Route route, JettyExchange exchange, Throwable failure, Callback last) {
         ClusterException error = ClusterException.of(failure);
-        int status = error.code().httpStatus();
+        int status = error.httpStatus();
         exchange.failed(status, String.valueOf(error.getMessage()));
         if (error.getCause() instanceof EofException) {
             LOG.debug("api={} route={} client left: {}", api.name(), route.name(), error.getMessage());
@@ -137,7 +137,7 @@ final class RouteRunner {
     }
 
     private void log(Route route, JettyExchange exchange, ClusterException error, Throwable failure) {
-        int status = error.code().httpStatus();
+        int status = error.httpStatus();
         if (status < 500 && !LOG.isDebugEnabled()) {
             return;
         }

@@ -35,6 +35,11 @@ public final class RequestSecrets {
                 secrets.addAll(values);
             }
         });
+        request.headers().forEach((name, values) -> {
+            if (Redaction.isSecretParameter(name)) {
+                secrets.addAll(values);
+            }
+        });
         api.secretParameters()
                 .forEach(name -> request.header(name.toLowerCase(Locale.ROOT)).ifPresent(secrets::add));
         int query = request.rawTarget().indexOf('?');
@@ -66,7 +71,7 @@ public final class RequestSecrets {
     private static boolean isSecret(HttpApi api, String path, String name) {
         return name.equals("arg") && path.startsWith("/api/v0/")
                 ? path.startsWith("/api/v0/config") || path.startsWith("/api/v0/pin/remote/service")
-                : api.secretParameters().contains(name) || Redaction.isSecretName(name);
+                : api.secretParameters().contains(name) || Redaction.isSecretParameter(name);
     }
 
     private static String redactEncoded(String raw) {

@@ -185,7 +185,7 @@ final class PipedExchange implements Exchange {
             ClusterException cause = ClusterException.of(failure);
             error = String.valueOf(cause.getMessage());
             if (!committed) {
-                status = cause.code().httpStatus();
+                status = cause.httpStatus();
                 var unused = write(ByteBuffer.wrap(bytes(error)));
             }
         }
