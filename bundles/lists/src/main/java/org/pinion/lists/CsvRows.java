@@ -17,6 +17,7 @@ import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.CsvRecordHandler;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import de.siegmar.fastcsv.reader.FieldModifier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,11 +79,12 @@ final class CsvRows {
                 !fields.isEmpty() && ListField.CID.isNamedBy(layout.headings().get(layout.cidColumn()));
     }
 
+    @SuppressWarnings("removal") // Lists have text after closing quotes, and FastCSV offers no successor.
     static CsvReader.CsvReaderBuilder parser(char separator, boolean isPadded) {
         return CsvReader.builder()
                 .fieldSeparator(separator)
-                .allowExtraFields(true)
-                .allowMissingFields(true)
+                .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+                .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
                 // FastCSV has either of these tolerances, but not both.
                 .trimWhitespacesAroundQuotes(isPadded)
                 .allowExtraCharsAfterClosingQuote(!isPadded)

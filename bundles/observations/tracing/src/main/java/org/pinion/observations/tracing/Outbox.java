@@ -141,7 +141,7 @@ final class Outbox implements OperationListener, FigureSource, AutoCloseable {
     private static String reason(CompletableResultCode result) {
         Throwable cause = result.getFailureThrowable();
         if (cause instanceof HttpExportException refused && refused.getResponse() != null) {
-            return "it answers with status " + refused.getResponse().statusCode();
+            return "it answers with status " + refused.getResponse().getStatusCode();
         }
         while (cause != null && cause.getCause() != null) {
             if (cause instanceof ConnectException) {

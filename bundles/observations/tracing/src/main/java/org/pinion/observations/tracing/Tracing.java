@@ -55,7 +55,7 @@ public final class Tracing {
     private static final Logger LOG = LoggerFactory.getLogger(PID);
     /** The exporter logs each failure, of which the outbox tells the first; held, because a logger nobody has forgets. */
     private static final java.util.logging.Logger EXPORTER =
-            java.util.logging.Logger.getLogger("io.opentelemetry.exporter.internal.http.HttpExporter");
+            java.util.logging.Logger.getLogger("io.opentelemetry.exporter.otlp.internal.HttpExporter");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -38,7 +38,7 @@ class ExporterInternalsTest {
             exchange.close();
         });
         collector.start();
-        Logger logger = Logger.getLogger("io.opentelemetry.exporter.internal.http.HttpExporter");
+        Logger logger = Logger.getLogger("io.opentelemetry.exporter.otlp.internal.HttpExporter");
         Level level = logger.getLevel();
         AtomicInteger logged = new AtomicInteger();
         logger.setLevel(Level.WARNING);
@@ -52,7 +52,7 @@ class ExporterInternalsTest {
             assertThat(failure)
                     .isInstanceOfSatisfying(
                             HttpExportException.class,
-                            refused -> assertThat(refused.getResponse().statusCode())
+                            refused -> assertThat(refused.getResponse().getStatusCode())
                                     .isEqualTo(403));
             assertThat(logged).hasPositiveValue();
         } finally {
