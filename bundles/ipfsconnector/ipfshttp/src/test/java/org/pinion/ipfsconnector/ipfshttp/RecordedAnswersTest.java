@@ -140,7 +140,7 @@ class RecordedAnswersTest {
         String command =
                 "pin/add?arg=bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy&recursive=true&progress=true";
         KuboRecording.Call late = KuboRecording.load().calls().stream()
-                .filter(call -> call.command().equals(command + "&timeout=500ms"))
+                .filter(call -> call.command().equals(command + "&timeout=750ms"))
                 .findFirst()
                 .orElseThrow();
         kubo.error(
