@@ -112,7 +112,7 @@ pids=()
 stop_peers() {
     trap '' INT TERM HUP
     [ ${#pids[@]} -gt 0 ] || return 0
-    say "stopping"
+    say "Stopping"
     kill -TERM "${pids[@]}" 2>/dev/null || true
     wait "${pids[@]}" 2>/dev/null || true
     pids=()
@@ -155,76 +155,63 @@ serves_html() (
     [ "$(grep -ciE '^(HTTP/1.1 200|content-type: text/html)' <&3)" -eq 2 ]
 )
 
-say "building"
+# Own process group: Ctrl-C reaches this script alone, which then stops the peers in order.
+start_peer() {
+    : >"$dir/peer$1/daemon.log"
+    set -m
+    "$service" --config "$dir/peer$1" daemon >>"$dir/peer$1/daemon.log" 2>&1 </dev/null &
+    pids[$1]=$!
+    set +m
+}
+
+say "Building"
 (cd "$root" && build_distribution && build_class_archives)
 
-if [ -e "$dir/peer2/demo.port" ]; then
-    say "three peers, again, in $dir"
-else
-    say "making three peers in $dir"
-    make_peers
-    took "configured"
-fi
-
-say "starting"
+say "Three peers, with their files and logs in $dir"
+[ -e "$dir/peer2/demo.port" ] || make_peers
 trap stop_peers EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM HUP
-# Own process groups: ctrl-C reaches this script alone, which then stops the peers in order.
-set -m
-for i in 0 1 2; do
-    : >"$dir/peer$i/daemon.log"
-    "$service" --config "$dir/peer$i" daemon >>"$dir/peer$i/daemon.log" 2>&1 </dev/null &
-    pids+=($!)
-done
-set +m
-for i in 0 1 2; do
-    wait_for "peer$i to become ready" "$i" is_ready "$i"
-    took "peer$i is ready"
-done
+for i in 0 1 2; do start_peer "$i"; done
+for i in 0 1 2; do wait_for "peer$i to become ready" "$i" is_ready "$i"; done
 wait_for "the peers to see each other" 0 sees_all 0
-took "the peers see each other"
+took "started and connected"
 
-before=$(peer_ctl 0 pin ls | wc -l)
-[ "$before" -eq 0 ] || say "pins found from before: $before"
-
+say "Add at peer2, and get three copies"
 cids=()
 for path in "${paths[@]}"; do
-    say "adding $path to peer0"
-    cids+=("$(peer_ctl 0 add -r --name "$(basename "$path")" --quieter "$path" | tail -n 1)")
-    cid=${cids[${#cids[@]} - 1]}
-    echo "$cid"
+    cid=$(peer_ctl 2 add -r --name "$(basename "$path")" --quieter "$path" | tail -n 1)
+    cids+=("$cid")
     wait_for "$cid to be pinned on all three peers" 2 pinned_on_all "$cid"
-    took "pinned on 3 of 3"
+    peer_ctl 0 status "$cid" | sed '/: PINNED/s/ | .*//'
 done
+name=$(peer_ctl 0 publish --quiet --ttl 10s --name demo "${cids[0]}" 2>"$dir/publish.log") || give_up "$(<"$dir/publish.log")" 0
 
-say "peers ls"
-peer_ctl 0 peers ls
-say "pin ls, asked at peer1"
-peer_ctl 1 pin ls
-say "status, asked at peer2"
-for cid in "${cids[@]}"; do
-    peer_ctl 2 status "$cid"
-done
+say "Swap the pin tracker of peer0 while it runs"
+"$service" --config "$dir/peer0" shell -c "cluster:swap pintracker map" | cut -d ';' -f 1
 
-say "publishing ${paths[0]} as the name demo"
-name=$(peer_ctl 0 publish --quiet --ttl 10s --name demo "${cids[0]}")
-echo "$name"
-took "published"
-gateway=$(($(<"$dir/peer0/demo.port") + 18))
+say "Kill peer2, and read the content at peer0"
+{ kill -KILL "${pids[2]}" && wait "${pids[2]}"; } 2>/dev/null || true
+unset 'pids[2]'
+peer_ctl 0 overview | grep -E '^(Members|Pins):'
+file=
+[ ! -d "${paths[0]}" ] || file=$(cd "${paths[0]}" && find . -name '.?*' -prune -o -type f -print | sed -n '1s/^\.//p')
+if [ -f "${paths[0]}$file" ]; then
+    peer_ctl 0 cat "${cids[0]}$file" | cmp - "${paths[0]}$file"
+    echo "$(basename "${paths[0]}")$file was read back, and equals the original"
+fi
+
+port=$(<"$dir/peer0/demo.port")
 host=${name#/ipns/}.ipns.localhost
-link=http://$host:$gateway/
-[ "${paths[0]}" != "$dist/manual" ] || wait_for "the gateway to serve $link" 0 serves_html "$host" "$gateway"
-[ -z "$once" ] || { echo "open:  $link" && exit 0; }
+link=http://$host:$((port + 18))/
+[ "${paths[0]}" != "$dist/manual" ] || wait_for "the gateway to serve $link" 0 serves_html "$host" $((port + 18))
+[ -z "$once" ] || { echo "the site: $link" && exit 0; }
+start_peer 2
+wait_for "peer2 to become ready" 2 is_ready 2
+echo "peer2 is running again"
 
-say "addresses"
-for i in 0 1 2; do
-    p=$(<"$dir/peer$i/demo.port")
-    echo "peer$i  REST API http://127.0.0.1:$p  IPFS /ip4/127.0.0.1/tcp/$((p + 2))  log $dir/peer$i/daemon.log"
-done
-echo
-! grep -q '"webui"' "$dir/peer0/service.json" || echo "see:   http://127.0.0.1:$(<"$dir/peer0/demo.port")/ui in a browser"
-echo "try:   $ctl --host $(api 1) status"
-echo "stop:  ctrl-C; the next ./pinion demo finds these pins again"
-echo "open:  $link"
+say "Your turn; Ctrl-C stops the peers, and the next demo finds their pins again"
+echo "the site:    $link"
+! grep -q '"webui"' "$dir/peer0/service.json" || echo "the console: http://127.0.0.1:$port/ui"
+echo "a command:   $ctl --host http://127.0.0.1:$port overview"
 wait "${pids[@]}"
