@@ -16,6 +16,8 @@ package org.pinion.client;
 import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.users.RemovedUser;
 import org.pinion.json.model.users.User;
+import org.pinion.json.model.users.UserInvitation;
+import org.pinion.spi.access.Role;
 import org.pinion.spi.flow.Cursor;
 
 /** Lists, adds and removes users. See {@link ClusterTopics} for threads and errors. */
@@ -41,6 +43,18 @@ public final class UserCalls {
         return calls.request("POST", "/users/{name}", name)
                 .with("reuse-name", true)
                 .one(CommandResult.class);
+    }
+
+    /**
+     * Adds the user if necessary, creates a token, and opens the peer's listener for other machines. Fails with 409 if its port is taken.
+     *
+     * @param address the peer's {@code HOST} or {@code HOST:PORT}, as the user reaches it
+     */
+    public UserInvitation invite(String name, Role role, String address) {
+        return calls.request("POST", "/users/{name}/invitation", name)
+                .with("role", role.text())
+                .with("address", address)
+                .one(UserInvitation.class);
     }
 
     /** Removes a user and revokes their tokens; their pins stay. */

@@ -45,6 +45,7 @@ import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.policy.LocalEdit;
 import org.pinion.config.policy.PolicyLayer;
 import org.pinion.config.schema.ActiveSection;
+import org.pinion.config.schema.AssignedValues;
 import org.pinion.config.schema.EnvironmentReader;
 import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.SettingKey.Applies;
@@ -340,10 +341,12 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         return save(running.document());
     }
 
-    /** Writes one key. Other unsaved changes stay unsaved. */
-    synchronized void saveKey(String label, String key, Object value) throws IOException {
+    @Override
+    public synchronized void save(String key, String value) throws IOException {
+        String label = AssignedValues.label(key);
         ConfigDocument stored = ConfigDocument.copyOf(file);
-        stored.set(label, key, value);
+        AssignedValues.parse(key, value, running.loaded().schema().find(label).orElse(null))
+                .forEach((path, json) -> stored.set(label, path, json));
         save(stored);
     }
 

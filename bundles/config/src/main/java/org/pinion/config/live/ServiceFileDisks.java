@@ -48,7 +48,7 @@ public final class ServiceFileDisks implements DiskConfig {
             });
             config.set(label + "." + KEY, JsonTree.compact(after));
             try {
-                config.saveKey(label, KEY, after);
+                config.save(label + "." + KEY, JsonTree.compact(after));
             } catch (IOException | ClusterException failure) {
                 config.set(label + "." + KEY, JsonTree.compact(before));
                 throw refused("service.json cannot be written: " + LoadedConfig.text(failure));

@@ -74,6 +74,13 @@ public interface LiveConfig {
     Path save() throws IOException;
 
     /**
+     * Writes one assignment that {@link #set} has accepted to service.json. Other unsaved changes stay unsaved.
+     *
+     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} if the file was edited meanwhile, or comes from a URL
+     */
+    void save(String key, String value) throws IOException;
+
+    /**
      * Puts another implementation in the place of a type of which one is wanted: the present one's configuration goes,
      * the other one's comes, from its section in service.json or with its defaults. service.json stays as it is until
      * {@link #save()}.

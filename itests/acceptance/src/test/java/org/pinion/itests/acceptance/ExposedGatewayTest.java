@@ -169,7 +169,7 @@ class ExposedGatewayTest {
                 "the holder has the rule",
                 () -> holder.get("/content/cat?path=" + file).status() == 410);
         assertThat(holder.ctl("block", "ls").expectSuccess()).contains(file, "a test");
-        assertThat(refusal(holder.ctl("pin", "add", file))).contains(Denylist.REFUSAL);
+        assertThat(refusal(holder.ctl("pin", "add", file))).contains(Denylist.REFUSAL, "Code: 410");
         assertThat(refusal(holder.ctl("add", folder.resolve("blocked/a.txt").toString())))
                 .contains(Denylist.REFUSAL);
         assertThat(rpc(holder, "cat?arg=" + file)).contains(Denylist.REFUSAL);

@@ -78,7 +78,13 @@ class FirstClusterTest {
         run(ManualSection.of(PAGE, "Bring your existing content").block(0));
         await("the listed CID is on every peer", c, "ipfs-cluster-ctl status " + old, ": PINNED");
 
+        for (String name : List.of("A", "B", "C")) {
+            assertThat(machines.get(name).log()).doesNotContain("\tWARN\t", "\tERROR\t");
+        }
+
         assertThat(a.stop()).isZero();
+        assertThat(run(ManualSection.of(PAGE, "Check the cluster").block(0)).get(0))
+                .contains("2 of 3 online", "peer-away");
         List<String> read = run(ManualSection.of(PAGE, "Read it back").block(0));
         assertThat(read.get(0)).contains("| notes |").hasLineCount(1);
         assertThat(read.get(1)).contains("hello.txt");

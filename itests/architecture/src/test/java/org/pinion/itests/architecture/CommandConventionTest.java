@@ -60,6 +60,7 @@ class CommandConventionTest {
             Map.entry("pin", "update owners adopt"),
             Map.entry("placement", "violations"),
             Map.entry("rebalance", "wait"),
+            Map.entry("users", "invite"),
             Map.entry("records", "tables"),
             Map.entry("scrub", "copies damage"),
             Map.entry("secrets", "switch recovery rotate-recovery"),

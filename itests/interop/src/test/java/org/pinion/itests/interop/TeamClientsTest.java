@@ -22,9 +22,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,7 @@ import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.NodePackages;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TeamPeer;
+import org.pinion.itests.testkit.TestPeer;
 
 /** Kubo's command line and the pinning service's compliance suite, with the tokens of users. */
 class TeamClientsTest {
@@ -156,5 +159,40 @@ class TeamClientsTest {
                 folder,
                 InputStream.nullInputStream(),
                 command);
+    }
+
+    @Test
+    void anInvitedUserSignsInOverTlsWithOneCommand() throws Exception {
+        String invite = "cluster:users-invite dora --role manage --address 127.0.0.1:";
+        assertThat(team.peer()
+                        .service("shell", "-c", invite + team.servicePort())
+                        .exitCode())
+                .as("a port in use")
+                .isNotZero();
+        assertThat(team.shell("cluster:users-ls")).doesNotContain("dora");
+
+        int port = TestPeer.freePort();
+        Program.Result invited = team.peer().service("shell", "-c", invite + port);
+        Map<String, String> laptop = Map.of(
+                "PINION_CONTEXTS",
+                folder.resolve("contexts.json").toString(),
+                "TOKEN",
+                invited.expectSuccess().strip(),
+                "PATH",
+                Program.distribution().resolve("bin") + ":" + System.getenv("PATH"));
+        Function<String, Program.Result> run = line -> Program.script(Duration.ofMinutes(1), laptop, folder, line);
+        String login = invited.err()
+                .lines()
+                .filter(line -> line.contains(" login "))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(run.apply("echo $TOKEN | " + login).expectSuccess()).contains("as dora with the role manage");
+        assertThat(run.apply("ipfs-cluster-ctl overview").expectSuccess()).contains("1 of 1 online");
+        assertThat(run.apply("ipfs-cluster-ctl --token '' id").out()).contains("401");
+        assertThat(run.apply("ipfs-cluster-ctl --host http://127.0.0.1:" + port + " id")
+                        .out())
+                .contains("the server speaks TLS");
+        assertThat(team.peer().folder().resolve("service.json")).content().contains("/ip4/0.0.0.0/tcp/" + port);
     }
 }

@@ -59,7 +59,10 @@ final class TokenEndpoints {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
     private static final int MAX_NAMED_MATCHES = 5;
-    private static final ApiSchema ROLE =
+    static final String FIRST_TOKEN =
+            "\nThis is the cluster's first token, so authentication is now on: the APIs of all peers refuse requests"
+                    + " without credentials, except for the gateway and the metrics.";
+    static final ApiSchema ROLE =
             ApiSchema.choice(Arrays.stream(Role.values()).map(Role::text).toArray(String[]::new));
 
     private final UserStore store;
@@ -293,12 +296,7 @@ users with the role own create tokens too, which permit no more than the one in 
     private static String hint(boolean first) {
         String hint =
                 "Store this token now; it is not shown again. Sign in with \"ipfs-cluster-ctl login URL\", or set CLUSTER_TOKEN.";
-        if (!first) {
-            return hint;
-        }
-        return hint
-                + "\nThis is the cluster's first token, so authentication is now on: the APIs of all peers refuse requests"
-                + " without credentials, except for the gateway and the metrics.";
+        return first ? hint + FIRST_TOKEN : hint;
     }
 
     /** Reads one user's tokens at a time. */

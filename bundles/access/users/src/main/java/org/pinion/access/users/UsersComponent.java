@@ -114,6 +114,7 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     public List<Endpoint> endpoints() {
         List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, notices, clock).endpoints());
         all.addAll(new TokenEndpoints(store, notices, lastUses, this::isInUse, parts, clock).endpoints());
+        all.addAll(new InviteEndpoint(store, new RemoteListener(parts), this::isInUse, clock).endpoints());
         return all;
     }
 

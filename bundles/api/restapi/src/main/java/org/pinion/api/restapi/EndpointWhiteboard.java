@@ -75,12 +75,12 @@ public final class EndpointWhiteboard {
         endpoints.remove(provider);
     }
 
-    /** The legacy API is registered while the REST API activates, when getting the REST API would be a cycle. */
+    /** An extra listener is registered while the REST API activates, when getting the REST API would be a cycle. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             service = HttpApi.class,
-            target = "(!(" + RestApi.LEGACY + "=*))")
+            target = "(!(" + RestApi.EXTRA + "=*))")
     void addApi(ServiceReference<HttpApi> reference) {
         apis.add(reference);
         updatedApi(reference);
@@ -130,7 +130,7 @@ public final class EndpointWhiteboard {
         List<EndpointTable.ForeignRoute> routes = new ArrayList<>();
         for (HttpApi api : all) {
             try {
-                if (!(api instanceof RestApi || api instanceof Legacy)
+                if (!(api instanceof RestApi || api instanceof ExtraListener)
                         && !Collections.disjoint(addresses, api.settings().listen())) {
                     for (Route route : api.routes()) {
                         routes.add(

@@ -17,11 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.pinion.spi.access.Requirement;
-import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -31,15 +26,11 @@ import org.pinion.spi.http.Route;
  * The same API in the JSON shapes of the 0.11 era: for every request that accepts {@value #MEDIA_TYPE}, and for all
  * requests to the listeners of {@code legacy_http_listen_multiaddress}.
  */
-final class Legacy implements HttpApi {
+final class Legacy extends ExtraListener {
     static final String MEDIA_TYPE = "application/vnd.ipfs-cluster.v0+json";
 
-    private final HttpApi api;
-    private final HttpSettings settings;
-
     Legacy(HttpApi api, HttpSettings settings) {
-        this.api = api;
-        this.settings = settings;
+        super(api, "legacy", settings);
     }
 
     /** Whether a request asks for the old shapes. */
@@ -53,33 +44,8 @@ final class Legacy implements HttpApi {
     }
 
     @Override
-    public String name() {
-        return api.name() + ".legacy";
-    }
-
-    @Override
-    public HttpSettings settings() {
-        return settings;
-    }
-
-    @Override
-    public Set<String> secretParameters() {
-        return api.secretParameters();
-    }
-
-    @Override
-    public AccessSettings access() {
-        return api.access();
-    }
-
-    @Override
-    public Requirement requirement(@Nullable Route route, Exchange.Request request) {
-        return api.requirement(route, request);
-    }
-
-    @Override
     public List<Route> routes() {
-        return api.routes().stream()
+        return super.routes().stream()
                 .map(route -> new Route(
                         route.name(),
                         route.method(),
@@ -87,26 +53,6 @@ final class Legacy implements HttpApi {
                         route.access(),
                         exchange -> route.handler().handle(accepting(exchange, MEDIA_TYPE))))
                 .toList();
-    }
-
-    @Override
-    public long routesRevision() {
-        return api.routesRevision();
-    }
-
-    @Override
-    public Optional<Runnable> deferredRoutes() {
-        return api.deferredRoutes();
-    }
-
-    @Override
-    public void fail(Exchange exchange, int status, String message) {
-        api.fail(exchange, status, message);
-    }
-
-    @Override
-    public String unknownRouteMessage(String path) {
-        return api.unknownRouteMessage(path);
     }
 
     /** The same exchange, whose request does not ask for the old shapes. */

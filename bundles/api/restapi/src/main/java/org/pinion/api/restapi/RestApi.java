@@ -45,16 +45,16 @@ import org.pinion.spi.http.Route;
 public final class RestApi implements HttpApi {
     static final String PID = "org.pinion.api.restapi";
 
-    /** The service property that marks the listener for clients of IPFS Cluster 0.x. */
-    static final String LEGACY = "pinion.restapi.legacy";
+    /** The service property that marks an {@link ExtraListener}. */
+    static final String EXTRA = "pinion.restapi.extra";
 
     private final HttpSettingsReader reader;
     private final BundleContext context;
     private final PeerEndpoints endpoints;
     private volatile HttpSettings settings;
     private volatile AccessSettings access;
-    private volatile Optional<HttpSettings> legacySettings;
-    private @Nullable ServiceRegistration<HttpApi> legacy;
+    private final Slot legacy = new Slot();
+    private final Slot remote = new Slot();
 
     /** Checks the section. */
     @Activate
@@ -68,40 +68,49 @@ public final class RestApi implements HttpApi {
         this.endpoints = endpoints;
         this.settings = RestSettings.of(section, reader);
         this.access = AccessSettings.of(section);
-        this.legacySettings = RestSettings.legacy(section, reader);
-        openLegacy();
+        openExtraListeners(section);
     }
 
     /** Takes changed settings: the server reads them with the next request, and opens listeners again that differ. */
     @Modified
     synchronized void modified(Map<String, Object> section) {
         HttpSettings changed = RestSettings.of(section, reader);
-        Optional<HttpSettings> old = RestSettings.legacy(section, reader);
         access = AccessSettings.of(section);
         settings = changed;
-        if (!old.equals(legacySettings)) {
-            legacySettings = old;
-            closeLegacy();
-            openLegacy();
-        }
+        openExtraListeners(section);
     }
 
-    private void openLegacy() {
-        legacySettings.ifPresent(old -> legacy = context.registerService(
-                HttpApi.class, new Legacy(this, old), FrameworkUtil.asDictionary(Map.of(LEGACY, true))));
+    private void openExtraListeners(Map<String, Object> section) {
+        Optional<HttpApi> wantedLegacy = RestSettings.legacy(section, reader).map(own -> new Legacy(this, own));
+        Optional<HttpApi> wantedRemote =
+                RestSettings.remote(section, reader).map(own -> ExtraListener.remote(this, own));
+        legacy.set(wantedLegacy);
+        remote.set(wantedRemote);
     }
 
-    private void closeLegacy() {
-        ServiceRegistration<HttpApi> old = legacy;
-        legacy = null;
-        if (old != null) {
-            old.unregister();
+    /** Keeps one extra listener registered, and replaces it only when its settings change. */
+    private final class Slot {
+        private Optional<HttpSettings> registered = Optional.empty();
+        private @Nullable ServiceRegistration<HttpApi> registration;
+
+        void set(Optional<HttpApi> wanted) {
+            if (wanted.map(HttpApi::settings).equals(registered)) {
+                return;
+            }
+            if (registration != null) {
+                registration.unregister();
+            }
+            registered = wanted.map(HttpApi::settings);
+            registration = wanted.map(api -> context.registerService(
+                            HttpApi.class, api, FrameworkUtil.asDictionary(Map.of(EXTRA, true))))
+                    .orElse(null);
         }
     }
 
     @Deactivate
     synchronized void close() {
-        closeLegacy();
+        legacy.set(Optional.empty());
+        remote.set(Optional.empty());
     }
 
     @Override

@@ -13,6 +13,7 @@
  */
 package org.pinion.api.restapi;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,10 +27,9 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 
-/** The settings of the section {@code api.restapi}, and of the listeners in it that answer as 0.11 did. Pure. */
+/** The settings of the section {@code api.restapi}, and of its extra listeners. Pure. */
 final class RestSettings {
     private static final String LISTEN = "http.listen.multiaddress";
-    private static final String LEGACY_LISTEN = "legacy.http.listen.multiaddress";
 
     private RestSettings() {}
 
@@ -48,7 +48,20 @@ final class RestSettings {
      * at other addresses, without a libp2p host.
      */
     static Optional<HttpSettings> legacy(Map<String, ?> section, HttpSettingsReader reader) {
-        List<?> addresses = list(section.get(LEGACY_LISTEN));
+        return at("legacy_http_listen_multiaddress", section, reader);
+    }
+
+    /** The settings of the listeners with the self-signed certificate, if there are any. */
+    static Optional<HttpSettings> remote(Map<String, ?> section, HttpSettingsReader reader) {
+        String file = HttpSettings.Tls.selfSigned(Path.of("")).certificate().toString();
+        Map<String, Object> secured = new HashMap<>(section);
+        secured.put("ssl.cert.file", file);
+        secured.put("ssl.key.file", file);
+        return at("remote_listen_multiaddress", secured, reader);
+    }
+
+    private static Optional<HttpSettings> at(String key, Map<String, ?> section, HttpSettingsReader reader) {
+        List<?> addresses = list(section.get(key.replace('_', '.')));
         if (addresses.isEmpty()) {
             return Optional.empty();
         }
@@ -58,8 +71,7 @@ final class RestSettings {
                 listen.add(Multiaddr.parse(String.valueOf(address)));
             } catch (IllegalArgumentException e) {
                 throw new ClusterException(
-                        ErrorCode.BAD_REQUEST,
-                        "error parsing restapi.legacy_http_listen_multiaddress: " + e.getMessage());
+                        ErrorCode.BAD_REQUEST, "error parsing restapi." + key + ": " + e.getMessage());
             }
         }
         Map<String, Object> own = new HashMap<>(section);

@@ -88,6 +88,9 @@ final class Connecting {
                         // the reference takes negative numbers for no limit, too
                         Duration.ofSeconds(Math.max(0, Integer.parseInt(global.value("timeout")))))
                 .withProxies(Proxies.of(environment));
+        if (target.context.isPresent()) {
+            settings = target.context.get().trust().applyTo(settings);
+        }
         if (!target.credentials.token().isEmpty()) {
             settings = settings.withToken(target.credentials.token());
         }

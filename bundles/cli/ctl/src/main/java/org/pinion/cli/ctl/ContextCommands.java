@@ -35,8 +35,8 @@ final class ContextCommands {
             If the API needs a token and neither --token nor CLUSTER_TOKEN gives one, login asks for it. An \
             administrator creates tokens with "tokens create". A password in --basic-auth is exchanged for a token \
             and is not stored. Without a URL, login uses the address that other commands would use.
-            A new peer serves only its own machine, at http://127.0.0.1:9094; its setting \
-            api.restapi.http_listen_multiaddress opens it to others.
+            A new peer serves only its own machine, at http://127.0.0.1:9094; "users invite" there opens a port \
+            for others. The context keeps the fingerprint, and the authorities that SSL_CERT_FILE and SSL_CERT_DIR name.
             """;
 
     private ContextCommands() {}
@@ -66,6 +66,8 @@ final class ContextCommands {
                                         "stores a token as the context lab")),
                         List.of(
                                 Option.text("", "name of the context; by default USER@HOST:PORT", "name", "n"),
+                                Option.text(
+                                        "", "accept only the certificate with this SHA-256 fingerprint", "fingerprint"),
                                 Option.flag("read the token from standard input", "with-token")),
                         call -> new Login((HttpCall) call).run()),
                 new Command<>(

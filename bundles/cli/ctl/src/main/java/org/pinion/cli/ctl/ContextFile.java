@@ -115,7 +115,11 @@ final class ContextFile {
                     JsonRows.text(row, "host"),
                     JsonRows.text(row, "user"),
                     JsonRows.text(row, "token"),
-                    !JsonRows.text(row, "certificate").equals("unchecked"));
+                    !JsonRows.text(row, "certificate").equals("unchecked"),
+                    new ServerTrust(
+                            JsonRows.text(row, "fingerprint"),
+                            JsonRows.text(row, "ca_file"),
+                            JsonRows.text(row, "ca_folders")));
             if (!isValid(context) || all.stream().anyMatch(other -> other.name().equals(context.name()))) {
                 throw broken("context number " + (all.size() + 1) + " has an invalid name, host or token");
             }
@@ -176,7 +180,13 @@ final class ContextFile {
                         "token",
                         context.token(),
                         "certificate",
-                        context.checkCertificate() ? "checked" : "unchecked")))
+                        context.checkCertificate() ? "checked" : "unchecked",
+                        "fingerprint",
+                        context.trust().fingerprint(),
+                        "ca_file",
+                        context.trust().file(),
+                        "ca_folders",
+                        context.trust().folders())))
                 .toList();
         Map<String, Object> document =
                 new TreeMap<>(Map.of("format", FORMAT, "current", contexts.current(), "contexts", rows));

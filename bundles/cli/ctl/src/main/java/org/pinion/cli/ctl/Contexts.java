@@ -33,9 +33,9 @@ record Contexts(String current, List<Context> all) {
      * @param user empty if the API names none
      * @param token empty after a logout, and for an API without authentication
      */
-    record Context(String name, String host, String user, String token, boolean checkCertificate) {
+    record Context(String name, String host, String user, String token, boolean checkCertificate, ServerTrust trust) {
         Context signedOut() {
-            return new Context(name, host, user, "", checkCertificate);
+            return new Context(name, host, user, "", checkCertificate, trust);
         }
 
         /** Never shows the token. */

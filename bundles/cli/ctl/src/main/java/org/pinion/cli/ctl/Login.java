@@ -45,7 +45,8 @@ final class Login {
     private final ContextFile file;
 
     /** What an API has accepted; {@code summary} says as whom. */
-    private record Session(String host, String user, String token, boolean checkCertificate, String summary) {}
+    private record Session(
+            String host, String user, String token, boolean checkCertificate, ServerTrust trust, String summary) {}
 
     Login(HttpCall call) {
         this.call = call;
@@ -74,7 +75,8 @@ final class Login {
         Credentials credentials = call.flag("with-token") ? readToken() : Credentials.given(global, environment);
         Session session = signIn(hosts, credentials, stored);
         String name = given.isEmpty() ? defaultName(session, stored) : given;
-        Context context = new Context(name, session.host, session.user, session.token, session.checkCertificate);
+        Context context =
+                new Context(name, session.host, session.user, session.token, session.checkCertificate, session.trust);
         Contexts before =
                 file.update(call::pause, contexts -> contexts.with(context).using(name));
         ContextCommands.report(
@@ -96,7 +98,7 @@ final class Login {
     private Session signIn(List<ApiAddress> hosts, Credentials credentials, Contexts stored) throws IOException {
         Target target = Connecting.target(hosts, credentials, global);
         try {
-            return verify(new Target(hosts, target.https(), credentials, stored.forHost(target.host())));
+            return verify(new Target(hosts, target.https(), credentials, Optional.of(unverified(target, stored))));
         } catch (ApiException e) {
             if (e.code() == 401 && !credentials.isGiven()) {
                 return signIn(hosts, readToken(), stored);
@@ -110,6 +112,29 @@ final class Login {
         }
     }
 
+    /** The context to try. It keeps what an earlier login has stored about this server's certificate. */
+    private Context unverified(Target target, Contexts stored) {
+        String host = target.host();
+        if (call.given("fingerprint")) {
+            if (!host.startsWith("https://")
+                    || global.flag("no-check-certificate")
+                    || call.option("fingerprint").isBlank()) {
+                throw call.unusable(
+                        "fingerprint", "it needs a value and an https:// URL, and excludes --no-check-certificate");
+            }
+            return new Context("", host, "", "", true, new ServerTrust(call.option("fingerprint"), "", ""));
+        }
+        Optional<Context> earlier = stored.forHost(host);
+        ServerTrust trust = earlier.map(Context::trust).orElse(ServerTrust.SYSTEM);
+        return new Context(
+                "",
+                host,
+                "",
+                "",
+                earlier.map(Context::checkCertificate).orElse(true),
+                target.https() ? trust.with(environment) : trust);
+    }
+
     private static String advice(ApiException e, Credentials credentials) {
         if (e.code() == 401) {
             return "Check " + credentials + "; an administrator creates a token with \"tokens create\".";
@@ -118,12 +143,13 @@ final class Login {
             return "Try again later.";
         }
         return e.getCause() instanceof SocketException
-                ? "By default a peer listens on port 9094, and only on its own machine; see api.restapi.http_listen_multiaddress."
+                ? "By default a peer listens on port 9094, and only on its own machine; \"users invite\" there opens a port for others."
                 : "Check the scheme, port and path of the REST API, as in http://HOST:9094.";
     }
 
     private Session verify(Target target) {
         ClientSettings settings = Connecting.settings(target, global, environment);
+        ServerTrust trust = target.context().orElseThrow().trust();
         try (ClusterClient client =
                 new ClusterClient(global.has("timeout") ? settings : settings.withTimeout(TIMEOUT))) {
             Optional<Object> caller = whoAmI(client);
@@ -140,6 +166,7 @@ final class Login {
                         "",
                         token,
                         settings.checkCertificate(),
+                        trust,
                         target.host() + " needs no credentials"
                                 + (token.isEmpty() ? "." : ", so the token was not checked."));
             }
@@ -152,6 +179,7 @@ final class Login {
                     user,
                     token,
                     settings.checkCertificate(),
+                    trust,
                     "Signed in to " + target.host() + (user.isEmpty() ? "" : " as " + user)
                             + caller.map(row -> " with the role " + JsonRows.text(row, "role"))
                                     .orElse("") + ".");

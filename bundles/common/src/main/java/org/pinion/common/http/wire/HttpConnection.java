@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class HttpConnection implements AutoCloseable {
     private static final int BUFFER_BYTES = 32 << 10;
     private static final int MAX_HEAD_BYTES = 64 << 10;
+
+    /** With the version, the first bytes with which a TLS server refuses plain HTTP. */
+    private static final int TLS_ALERT = 21;
+
+    private static final int TLS_MAJOR_VERSION = 3;
     private static final int MAX_INTERIM = 16;
     /** How long a server may think about a head before the body is sent all the same. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -228,6 +233,9 @@ public final class HttpConnection implements AutoCloseable {
                         anyByte
                                 ? "server closed the connection in the middle of its answer"
                                 : "server closed the connection without an answer");
+            }
+            if (size == 1 && text[0] == TLS_ALERT && next == TLS_MAJOR_VERSION) {
+                throw new IOException("the server speaks TLS; use an https:// URL, or add --https");
             }
             if (--left[0] < 0) {
                 throw new IOException("headers of the answer are larger than " + MAX_HEAD_BYTES + " bytes");

@@ -1,0 +1,112 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.users;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.http.HttpListening;
+import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.tls.CertificateFingerprint;
+
+/** Opens the REST API's listener for other machines. Thread-safe; blocks. */
+final class RemoteListener {
+    private static final String KEY = "api.restapi.remote_listen_multiaddress";
+    private static final int DEFAULT_PORT = 9443;
+
+    private final Parts parts;
+
+    /** How a client reaches and recognizes the listener. */
+    record Opened(String url, CertificateFingerprint fingerprint) {}
+
+    RemoteListener(Parts parts) {
+        this.parts = parts;
+    }
+
+    /** An open listener stays as it is, and a different port in {@code address} is then taken for a forwarded one. */
+    synchronized Opened open(String address) throws IOException {
+        URI outer = parse(address);
+        Part<HttpListening> state = parts.of(HttpListening.class, "(pinion.api=restapi.remote)");
+        if (state.now() == null) {
+            configure(
+                    state,
+                    (outer.getHost().startsWith("[") ? "/ip6/::" : "/ip4/0.0.0.0") + "/tcp/"
+                            + (outer.getPort() < 0 ? DEFAULT_PORT : outer.getPort()));
+        }
+        int bound = boundPort(state.get());
+        return new Opened(
+                "https://" + outer.getHost() + ":" + (outer.getPort() < 0 ? bound : outer.getPort()), fingerprint());
+    }
+
+    private static URI parse(String address) {
+        String advice =
+                "address is \"" + address + "\"; use a host such as a.example.org, 203.0.113.7:9443 or [2001:db8::7]";
+        try {
+            URI url = new URI("https://" + address).parseServerAuthority();
+            if (!address.equals(url.getRawAuthority())
+                    || url.getUserInfo() != null
+                    || url.getPort() == 0
+                    || url.getPort() > 65_535) {
+                throw new IllegalArgumentException(advice);
+            }
+            return url;
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(advice, e);
+        }
+    }
+
+    private void configure(Part<HttpListening> state, String listen) throws IOException {
+        LiveConfig config = parts.of(LiveConfig.class).get();
+        config.set(KEY, listen);
+        try {
+            boundPort(state.get());
+            config.save(KEY, listen);
+        } catch (IOException | RuntimeException e) {
+            config.set(KEY, "null");
+            throw e;
+        }
+    }
+
+    private static int boundPort(HttpListening state) {
+        return state.addresses().stream()
+                .flatMap(address -> address.value("tcp").stream())
+                .map(Integer::valueOf)
+                .findFirst()
+                .orElseThrow(() -> new HttpStatusException(
+                        409,
+                        KEY + " cannot be opened: " + state.failure().orElse("it has no TCP port")
+                                + "; choose a free port, as in --address HOST:9444"));
+    }
+
+    private CertificateFingerprint fingerprint() throws IOException {
+        Path file = HttpSettings.Tls.selfSigned(parts.of(PeerFolder.class).get().root())
+                .certificate();
+        try (InputStream in = Files.newInputStream(file)) {
+            return CertificateFingerprint.of(
+                    CertificateFactory.getInstance("X.509").generateCertificate(in));
+        } catch (CertificateException e) {
+            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+}
