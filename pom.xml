@@ -186,7 +186,7 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <selenium.version>4.53.0</selenium.version>
     <snakeyaml.version>3.2</snakeyaml.version>
-    <slf4j.version>2.0.20</slf4j.version>
+    <slf4j.version>2.0.17</slf4j.version>
     <spotbugs.version>4.10.5</spotbugs.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
   </properties>

@@ -40,8 +40,8 @@
     <!-- The peer that components are built for: any with the same major versions of the contracts takes them. -->
     <pinion.version>${revision}</pinion.version>
 
-    <bnd.version>7.3.0</bnd.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <bnd.version>7.5.0</bnd.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.17</slf4j.version>
   </properties>
 
