@@ -42,6 +42,7 @@ class CompletionSourcesTest {
             "trash restore --name",
             "usage by <key>",
             "users add <name>",
+            "users invite <name>",
             "webhooks create <name>",
             "webhooks create <url>");
 

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.endpoint.HttpStatusException;
@@ -78,7 +79,11 @@ final class RemoteListener {
 
     private void configure(Part<HttpListening> state, String listen) throws IOException {
         LiveConfig config = parts.of(LiveConfig.class).get();
-        config.set(KEY, listen);
+        try {
+            config.set(KEY, listen);
+        } catch (ClusterException e) {
+            throw cannotOpen(e.getMessage());
+        }
         try {
             boundPort(state.get());
             config.save(KEY, listen);
@@ -93,10 +98,12 @@ final class RemoteListener {
                 .flatMap(address -> address.value("tcp").stream())
                 .map(Integer::valueOf)
                 .findFirst()
-                .orElseThrow(() -> new HttpStatusException(
-                        409,
-                        KEY + " cannot be opened: " + state.failure().orElse("it has no TCP port")
-                                + "; choose a free port, as in --address HOST:9444"));
+                .orElseThrow(() -> cannotOpen(state.failure().orElse("it has no TCP port")));
+    }
+
+    private static HttpStatusException cannotOpen(String reason) {
+        return new HttpStatusException(
+                409, "the port cannot be opened; choose a free one, as in --address HOST:9444 (" + reason + ")");
     }
 
     private CertificateFingerprint fingerprint() throws IOException {

@@ -97,7 +97,11 @@ record ListFormat<T>(
             isEmpty.set(false);
             return row;
         }));
-        if (isEmpty.get() && call.isForPeople() && !call.given("filter") && !call.given("name")) {
+        if (isEmpty.get()
+                && call.isForPeople()
+                && !call.given("filter")
+                && !call.given("name")
+                && !call.given("local")) {
             call.note("You have no pins. If you have published a site, \"names ls\" shows it.");
         }
     }
