@@ -14,6 +14,7 @@
 package org.pinion.webhooks;
 
 import com.standardwebhooks.Webhook;
+import com.standardwebhooks.exceptions.EmptyWebhookSecretException;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -83,7 +84,7 @@ final class Receiver implements AutoCloseable {
             String id = String.valueOf(exchange.getRequestHeaders().getFirst("webhook-id"));
             received.add(new Delivery(id, exchange.getRequestURI().getPath(), body, answer == 204));
             respond(exchange, answer);
-        } catch (WebhookVerificationException e) {
+        } catch (WebhookVerificationException | EmptyWebhookSecretException e) {
             invalid.incrementAndGet();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -13,7 +13,7 @@
  */
 /** Requests from a bundle to the same bundle on other peers. */
 @Export
-@Version("1.2.0")
+@Version("1.3.0")
 @NullMarked
 package org.pinion.spi.query;
 
