@@ -160,7 +160,7 @@
     <cyclonedx.version>12.2.0</cyclonedx.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <h2.version>2.5.252</h2.version>
+    <h2.version>2.4.240</h2.version>
     <caffeine.version>3.3.1</caffeine.version>
     <jackson.version>2.23.1</jackson.version>
     <jackson.annotations.version>2.23</jackson.annotations.version>
