@@ -99,7 +99,7 @@ public record HttpSettings(
 
         /** Whether this is the self-signed certificate, which the server creates when it first needs it. */
         public boolean isSelfSigned() {
-            return certificate.endsWith(SELF_SIGNED_FILE);
+            return certificate.endsWith(SELF_SIGNED_FILE) && key.equals(certificate);
         }
 
         /** Whether this is the certificate from ACME, which does not exist until it has been issued. */

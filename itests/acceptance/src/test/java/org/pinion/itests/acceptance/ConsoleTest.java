@@ -259,6 +259,18 @@ class ConsoleTest {
         }
     }
 
+    @Test
+    void theOverviewExplainsItsGraphAndListsAPinThatIsWrittenTwiceOnce() {
+        browser.open(open.apiPort(), "overview");
+        browser.awaitText(".connections .legend", "between IPFS nodes");
+
+        assertThat(browser.run("""
+        const write = {type: 'pin_added', at: '2026-01-01T00:00:00Z', pin: {cid: 'a'}};
+        const unpin = {...write, type: 'pin_removed'};
+        return import('/ui/events.js').then(({condense}) => [condense([write, write]).length, condense([write, unpin, write]).length]);
+        """)).isEqualTo(List.of(1L, 3L));
+    }
+
     private static long refreshes() {
         return (Long) browser.run("return window.refreshes");
     }

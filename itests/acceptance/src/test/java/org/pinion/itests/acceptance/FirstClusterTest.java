@@ -85,6 +85,9 @@ class FirstClusterTest {
         assertThat(a.stop()).isZero();
         assertThat(run(ManualSection.of(PAGE, "Check the cluster").block(0)).get(0))
                 .contains("2 of 3 online", "peer-away");
+        assertThat(c.run("ipfs-cluster-ctl --enc json peers ls").expectSuccess())
+                .contains("\"peername\"")
+                .doesNotContain("\"peername\": \"\"", "Cluster.ID on");
         List<String> read = run(ManualSection.of(PAGE, "Read it back").block(0));
         assertThat(read.get(0)).contains("| notes |").hasLineCount(1);
         assertThat(read.get(1)).contains("hello.txt");

@@ -89,7 +89,7 @@ final class Connecting {
                         Duration.ofSeconds(Math.max(0, Integer.parseInt(global.value("timeout")))))
                 .withProxies(Proxies.of(environment));
         if (target.context.isPresent()) {
-            settings = target.context.get().trust().applyTo(settings);
+            settings = target.context.get().trust().with(environment).applyTo(settings);
         }
         if (!target.credentials.token().isEmpty()) {
             settings = settings.withToken(target.credentials.token());

@@ -93,4 +93,15 @@ class TerminalOutputTest {
         bench.runAlone("--host", host, "id");
         assertThat(bench.out).isEqualTo(forScripts).contains("Code: 0");
     }
+
+    @Test
+    void anEmptyListOfPinsPointsPeopleToTheirSites() {
+        bench.answer("GET /allocations", "");
+        assertThat(bench.run("pin", "ls")).as(bench.out).isZero();
+        assertThat(bench.out + bench.err).isEmpty();
+
+        bench.terminal = SCREEN;
+        assertThat(bench.run("pin", "ls")).isZero();
+        assertThat(bench.err).contains("names ls");
+    }
 }
