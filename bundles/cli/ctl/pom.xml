@@ -29,5 +29,10 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.itests.testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
