@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.Registrations;
@@ -57,6 +58,7 @@ public final class PinAllocator implements Placement {
     /** The least time that metrics are given to arrive after a component was replaced. */
     private static final Duration MIN_SWAP_GRACE = Duration.ofSeconds(5);
 
+    private final PeerId self;
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<Monitor> monitor;
@@ -80,6 +82,7 @@ public final class PinAllocator implements Placement {
     public record Allocated(Pin pin, Set<PeerId> candidates) {}
 
     PinAllocator(LocalPeer peer) {
+        self = peer.id();
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         monitor = peer.part(Monitor.class);
@@ -133,10 +136,10 @@ public final class PinAllocator implements Placement {
         return valid;
     }
 
-    /** The live members. */
+    /** The live members. This peer needs no ping, because its first one can wait for the IPFS node after it is ready. */
     public List<PeerId> everywhere() {
-        return monitor.get().latest("ping").stream()
-                .map(Metric::peer)
+        return Stream.concat(monitor.get().latest("ping").stream().map(Metric::peer), Stream.of(self))
+                .distinct()
                 .filter(eligibility.members())
                 .toList();
     }

@@ -83,6 +83,14 @@ class PinsetServiceTest {
     }
 
     @Test
+    void aPeerWithoutAValidPingStillTakesTheBlocksOfItsOwnAdds() {
+        fakes.executors.advance(Duration.ofHours(2));
+        assertThat(fakes.monitor.latest("ping")).isEmpty();
+
+        assertThat(Fakes.now(pinset.allocateBlocks(pin(1, -1, -1)))).containsExactly(peer(1));
+    }
+
+    @Test
     void pinGetsAllocations() {
         assertThat(Fakes.now(pinset.pin(pin(1, 2, 2))).allocations()).containsExactly(peer(3), peer(2));
         assertThat(Fakes.now(pinset.allocateBlocks(pin(2, 1, 1)))).containsExactly(peer(3));
