@@ -14,8 +14,6 @@
 package org.pinion.access.users;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Role;
@@ -76,15 +74,12 @@ final class InitialToken {
     }
 
     private Token create(String text) {
-        return new Token(
-                TokenText.id(text),
+        return Token.of(
+                text,
                 ACCOUNT,
                 "initial",
                 new Token.Grant(Role.ADMIN, false, ""),
-                HexFormat.of().formatHex(TokenText.sha256(text)),
-                executors.clock().instant().truncatedTo(ChronoUnit.SECONDS),
-                null,
-                null);
+                executors.clock().instant());
     }
 
     private Next record(JobRun run) {

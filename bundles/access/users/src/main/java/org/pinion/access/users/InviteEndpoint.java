@@ -16,8 +16,6 @@ package org.pinion.access.users;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.pinion.common.Confirmation;
@@ -88,25 +86,18 @@ interfaces, with a self-signed certificate, and saves it as api.restapi.remote_l
                             + " belonged to a removed user; choose another name, or see \"users add --help\"");
         }
         String notice = inUse.getAsBoolean() ? "" : TokenEndpoints.FIRST_TOKEN + Lockout.confirmFirstToken(call, role);
-        // The listener comes first, because a token that is never shown could lock everybody out.
-        RemoteListener.Opened opened = listener.open(call.text("address"));
-        Instant now = clock.instant();
-        if (!store.wasAdded(account)) {
-            store.add(account, now);
-        }
         String text = TokenText.generate(account.user());
         String id = TokenText.id(text);
         String name = "invited-" + id.substring(id.length() - 6);
         call.exchange().auditTarget(account.user() + "/" + name + " (" + role.text() + ")");
-        store.add(new Token(
-                id,
-                account,
-                name,
-                new Token.Grant(role, false, ""),
-                HexFormat.of().formatHex(TokenText.sha256(text)),
-                now.truncatedTo(ChronoUnit.SECONDS),
-                null,
-                null));
+        // The listener comes first, because a token that is never shown could lock everybody out.
+        RemoteListener.Opened opened = listener.open(call.text("address"), () -> {
+            Instant now = clock.instant();
+            if (!store.wasAdded(account)) {
+                store.add(account, now);
+            }
+            store.add(Token.of(text, account, name, new Token.Grant(role, false, ""), now));
+        });
         String fingerprint = opened.fingerprint().hex();
         return new UserInvitation(
                 opened.url(),

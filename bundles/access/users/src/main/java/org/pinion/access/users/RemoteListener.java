@@ -45,17 +45,53 @@ final class RemoteListener {
         this.parts = parts;
     }
 
-    /** An open listener stays as it is, and a different port in {@code address} is then taken for a forwarded one. */
-    synchronized Opened open(String address) throws IOException {
+    /**
+     * Opens the listener and runs {@code then}. If either fails, a listener that this call has opened is closed again. An open
+     * listener stays as it is, and a different port in {@code address} is then taken for a forwarded one.
+     */
+    synchronized Opened open(String address, Runnable then) throws IOException {
         URI outer = parse(address);
         Part<HttpListening> state = parts.of(HttpListening.class, "(pinion.api=restapi.remote)");
-        if (state.now() == null) {
-            configure(
-                    state,
-                    (outer.getHost().startsWith("[") ? "/ip6/::" : "/ip4/0.0.0.0") + "/tcp/"
-                            + (outer.getPort() < 0 ? DEFAULT_PORT : outer.getPort()));
+        if (state.now() != null) {
+            Opened opened = describe(outer, state.get());
+            then.run();
+            return opened;
         }
-        int bound = boundPort(state.get());
+        String listen = (outer.getHost().startsWith("[") ? "/ip6/::" : "/ip4/0.0.0.0") + "/tcp/"
+                + (outer.getPort() < 0 ? DEFAULT_PORT : outer.getPort());
+        LiveConfig config = parts.of(LiveConfig.class).get();
+        try {
+            config.set(KEY, listen);
+        } catch (ClusterException e) {
+            throw cannotOpen(e.getMessage());
+        }
+        boolean isSaved = false;
+        try {
+            Opened opened = describe(outer, state.get());
+            config.save(KEY, listen);
+            isSaved = true;
+            then.run();
+            return opened;
+        } catch (IOException | RuntimeException e) {
+            close(config, isSaved, e);
+            throw e;
+        }
+    }
+
+    private static void close(LiveConfig config, boolean isSaved, Exception cause) throws IOException {
+        try {
+            config.set(KEY, "null");
+            if (isSaved) {
+                config.save(KEY, "null");
+            }
+        } catch (IOException | ClusterException e) {
+            throw new IOException(
+                    cause.getMessage() + "; also set " + KEY + " to null, which failed: " + e.getMessage(), e);
+        }
+    }
+
+    private Opened describe(URI outer, HttpListening state) throws IOException {
+        int bound = boundPort(state);
         return new Opened(
                 "https://" + outer.getHost() + ":" + (outer.getPort() < 0 ? bound : outer.getPort()), fingerprint());
     }
@@ -74,22 +110,6 @@ final class RemoteListener {
             return url;
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(advice, e);
-        }
-    }
-
-    private void configure(Part<HttpListening> state, String listen) throws IOException {
-        LiveConfig config = parts.of(LiveConfig.class).get();
-        try {
-            config.set(KEY, listen);
-        } catch (ClusterException e) {
-            throw cannotOpen(e.getMessage());
-        }
-        try {
-            boundPort(state.get());
-            config.save(KEY, listen);
-        } catch (IOException | RuntimeException e) {
-            config.set(KEY, "null");
-            throw e;
         }
     }
 

@@ -14,7 +14,9 @@
 package org.pinion.access.users;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,18 @@ record Token(
                     && (!allPins || caller.seesAllPins())
                     && (publish.isEmpty() || SiteNames.mayChange(publish, caller));
         }
+    }
+
+    /** The record of a new token with this secret text. It has no expiry and no parent. */
+    static Token of(String text, Account account, String name, Grant grant, Instant now) {
+        String hash = HexFormat.of().formatHex(TokenText.sha256(text));
+        return new Token(
+                TokenText.id(text), account, name, grant, hash, now.truncatedTo(ChronoUnit.SECONDS), null, null);
+    }
+
+    /** This token, valid only until a time or until a parent token ends; null sets no such limit. */
+    Token limitedBy(@Nullable Instant expiry, @Nullable String parentId) {
+        return new Token(id, account, name, grant, hash, created, expiry, parentId);
     }
 
     /** Throws for a damaged record. */

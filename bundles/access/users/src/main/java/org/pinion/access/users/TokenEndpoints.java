@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -207,15 +206,8 @@ users with the role own create tokens too, which permit no more than the one in 
             expires = parent.limit(expires);
         }
         String text = TokenText.generate(account.user());
-        Token token = new Token(
-                TokenText.id(text),
-                account,
-                name,
-                grant,
-                HexFormat.of().formatHex(TokenText.sha256(text)),
-                now.truncatedTo(ChronoUnit.SECONDS),
-                expires,
-                parent == null ? null : parent.token().id());
+        Token token = Token.of(text, account, name, grant, now)
+                .limitedBy(expires, parent == null ? null : parent.token().id());
         boolean isFirst = !inUse.getAsBoolean();
         String hint = hint(isFirst)
                 + (isFirst ? Lockout.confirmFirstToken(call, grant.role()) : "")
