@@ -103,8 +103,8 @@ public final class RpcCaller implements RpcClient {
             if (failure == null) {
                 outcome.complete(value);
             } else if (failure instanceof TimeoutException) {
-                outcome.completeExceptionally(new RpcException(
-                        Kind.CLIENT, method + " on " + peer + ": no answer within " + timeout.toMillis() + " ms"));
+                outcome.completeExceptionally(
+                        new RpcException(method, peer, "no answer within " + timeout.toMillis() + " ms"));
             } else {
                 outcome.completeExceptionally(ClusterException.of(failure));
             }
@@ -234,13 +234,12 @@ public final class RpcCaller implements RpcClient {
             return opening.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException slow) {
             opening.thenAccept(late -> late.reset(Stream.RESET_NONE));
-            throw new RpcException(
-                    Kind.CLIENT, method + " on " + peer + ": not connected within " + timeout.toMillis() + " ms");
+            throw new RpcException(method, peer, "not connected within " + timeout.toMillis() + " ms");
         } catch (ExecutionException failed) {
             throw broken(peer, method, failed.getCause() == null ? failed : failed.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new RpcException(Kind.CLIENT, method + " on " + peer + ": this peer is closing");
+            throw new RpcException(method, peer, "this peer is closing");
         }
     }
 
@@ -254,7 +253,7 @@ public final class RpcCaller implements RpcClient {
                         ? Objects.requireNonNullElse(cause.getCause(), cause)
                         : cause;
         String text = reason.getMessage() == null ? reason.getClass().getSimpleName() : reason.getMessage();
-        RpcException failure = new RpcException(Kind.CLIENT, method + " on " + peer + ": " + text);
+        RpcException failure = new RpcException(method, peer, text);
         failure.initCause(cause);
         return failure;
     }

@@ -30,6 +30,12 @@ public final class RpcFailures {
         return is(failure, RpcException.Kind.SERVER);
     }
 
+    /** Why a call failed, for a row that names the peer already. */
+    public static String reason(Throwable failure) {
+        ClusterException cause = ClusterException.of(failure);
+        return cause instanceof RpcException rpc ? rpc.reason() : cause.getMessage();
+    }
+
     private static boolean is(Throwable failure, RpcException.Kind kind) {
         return ClusterException.of(failure) instanceof RpcException rpc && rpc.kind() == kind;
     }

@@ -158,10 +158,8 @@ final class PeersService implements Peers {
         return failed(member, error);
     }
 
-    private PeerInfo failed(PeerId member, String error) {
+    private PeerInfo failed(PeerId member, String reason) {
         String name = directory.name(member);
-        // The row has the ID already.
-        String reason = error.replace(RpcMethods.CLUSTER_ID + " on " + member + ": ", "");
         String shown = name.isEmpty() ? reason : reason.replace(member.toString(), name);
         return new PeerInfo(member, List.of(), List.of(), List.of(), "", "", "", shown, null, name);
     }
@@ -183,10 +181,7 @@ final class PeersService implements Peers {
                     if (isOffline) {
                         return offline(member);
                     }
-                    ClusterException cause = ClusterException.of(failure);
-                    return RpcFailures.isUnauthorized(cause)
-                            ? null
-                            : failed(member, String.valueOf(cause.getMessage()));
+                    return RpcFailures.isUnauthorized(failure) ? null : failed(member, RpcFailures.reason(failure));
                 })
                 .toCompletableFuture();
     }

@@ -134,7 +134,7 @@ final class StatusMerge implements Cursor<GlobalPinInfo> {
             return;
         }
         LOG.warn("cannot get the statuses of {}: {}", peer, failure.getMessage());
-        failed.put(peer, String.valueOf(failure.getMessage()));
+        failed.put(peer, RpcFailures.reason(failure));
     }
 
     private static Cursor<PinInfo> await(CompletableFuture<Cursor<PinInfo>> opening) {

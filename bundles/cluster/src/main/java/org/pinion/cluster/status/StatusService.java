@@ -306,9 +306,6 @@ public final class StatusService implements PinStatuses {
         return RpcFailures.isUnauthorized(failure)
                 ? null
                 : directory.status(
-                        peer,
-                        TrackerStatus.CLUSTER_ERROR,
-                        executors.clock().instant(),
-                        String.valueOf(failure.getMessage()));
+                        peer, TrackerStatus.CLUSTER_ERROR, executors.clock().instant(), RpcFailures.reason(failure));
     }
 }

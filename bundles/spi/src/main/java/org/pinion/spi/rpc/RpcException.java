@@ -13,6 +13,7 @@
  */
 package org.pinion.spi.rpc;
 
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 
@@ -23,6 +24,7 @@ public final class RpcException extends ClusterException {
     private static final String DISK_FULL = "disk full";
 
     private final Kind kind;
+    private final String reason;
 
     /** Where it failed. */
     public enum Kind {
@@ -40,6 +42,14 @@ public final class RpcException extends ClusterException {
     public RpcException(Kind kind, String message) {
         super(code(kind, message), message);
         this.kind = kind;
+        reason = message;
+    }
+
+    /** A call that did not get through. The message names the method and the peer before the reason. */
+    public RpcException(RpcMethod<?, ?> method, PeerId peer, String reason) {
+        super(code(Kind.CLIENT, reason), method + " on " + peer + ": " + reason);
+        kind = Kind.CLIENT;
+        this.reason = reason;
     }
 
     /** Answers carry no codes; a full disk is told by its text, since another peer may have room. */
@@ -53,5 +63,10 @@ public final class RpcException extends ClusterException {
     /** Where it failed. */
     public Kind kind() {
         return kind;
+    }
+
+    /** The message without the method and the peer, for output that names the peer already. */
+    public String reason() {
+        return reason;
     }
 }

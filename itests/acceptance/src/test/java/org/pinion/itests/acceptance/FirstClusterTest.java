@@ -88,6 +88,9 @@ class FirstClusterTest {
         assertThat(c.run("ipfs-cluster-ctl --enc json peers ls").expectSuccess())
                 .contains("\"peername\"")
                 .doesNotContain("\"peername\": \"\"", "Cluster.ID on");
+        assertThat(c.run("ipfs-cluster-ctl status").expectSuccess())
+                .contains("CLUSTER_ERROR")
+                .doesNotContain("PinTracker.");
         List<String> read = run(ManualSection.of(PAGE, "Read it back").block(0));
         assertThat(read.get(0)).contains("| notes |").hasLineCount(1);
         assertThat(read.get(1)).contains("hello.txt");
