@@ -29,6 +29,9 @@ compiler+=(
 # Java raises the quick compiler's threshold for every few methods in its queue. All methods of a request become hot at the same
 # moment, so by default half of them are still interpreted after 2,000 requests.
 compiler+=(-XX:Tier3LoadFeedback=1000)
+# Profiling makes the interpreter slow, so a method is profiled from its 64th call and compiled at its 128th, half as late as usual.
+# Less inlining pays for the additional compilations.
+compiler+=(-XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3InvocationThreshold=100 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3)
 # Only the optimizing compiler has the intrinsics for TLS and SHA-256, so these do not wait.
 for class in com.sun.crypto.provider.{GHASH,CounterMode,GCTR} sun.security.provider.{DigestBase,SHA2}; do
     compiler+=("-XX:CompileCommand=CompileThresholdScaling,$class::*,0.002")
