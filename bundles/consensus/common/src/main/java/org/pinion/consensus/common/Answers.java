@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.PeerSize;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 
@@ -46,7 +47,7 @@ public final class Answers implements AutoCloseable {
      * @param name for their names, for example {@code consensus.crdt.answers}
      */
     public Answers(Executors executors, String name) {
-        this(executors, name, Math.max(1, Math.min(LANES, Runtime.getRuntime().availableProcessors() / 2)));
+        this(executors, name, Math.min(LANES, PeerSize.PIN_THREADS.value()));
     }
 
     /** For a consensus that has nothing to do until its callers are back: a group is shared out among all threads. */
