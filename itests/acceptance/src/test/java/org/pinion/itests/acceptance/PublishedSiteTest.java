@@ -47,6 +47,14 @@ class PublishedSiteTest {
                 .toList();
     }
 
+    private static void assertUploadGoesTo(TestPeer preferred, TestPeer receiver) {
+        String url = "http://127.0.0.1:" + receiver.apiPort()
+                + "/names/blog/content?replication-min=1&replication-max=1&user-allocations=" + preferred.id();
+        assertThat(receiver.bash("echo draft | curl -sS --noproxy '*' -F 'file=@-;filename=draft' '" + url + "'")
+                        .expectSuccess())
+                .contains("\"allocations\":[\"" + preferred.id() + "\"]");
+    }
+
     private static void awaitHeading(Browser browser, String url, String heading) {
         browser.await(url + " says " + heading, () -> {
             browser.driver().get(url);
@@ -94,6 +102,8 @@ class PublishedSiteTest {
 
                 assertThat(publish(server, "second")).endsWith("link: " + link, path);
                 awaitHeading(browser, link, "second");
+
+                cluster.peers().forEach(preferred -> assertUploadGoesTo(preferred, publisher));
 
                 publisher.stop();
                 browser.open(server.apiPort(), "names/blog");
