@@ -15,8 +15,6 @@ package org.pinion.spi.tls;
 
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -26,6 +24,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.pinion.ipld.multiformats.Multihash;
 
 /**
  * The SHA-256 hash of a certificate, by which a client recognizes a server that no authority vouches for. Immutable.
@@ -43,12 +42,8 @@ public record CertificateFingerprint(String hex) {
 
     /** Hashes the certificate's DER encoding. */
     public static CertificateFingerprint of(Certificate certificate) throws CertificateException {
-        try {
-            return new CertificateFingerprint(HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded())));
-        } catch (NoSuchAlgorithmException e) {
-            throw new CertificateException(e);
-        }
+        return new CertificateFingerprint(HexFormat.of()
+                .formatHex(Multihash.sha256(certificate.getEncoded()).digest()));
     }
 
     /** A client's context that accepts this certificate under any host name and at any time, and no other. */

@@ -55,6 +55,7 @@ record JsonHandlerAdapter(Endpoint endpoint, JsonHandler handler, Executors exec
                 : Replies.document(exchange, 200, out -> JsonValues.write(out, value));
     }
 
+    /** A refusal keeps the headers that its handler has set. The server would reset them, and log a 5xx as a fault. */
     private static CompletionStage<Void> failed(Exchange exchange, Throwable failure) {
         return ClusterException.of(failure) instanceof HttpStatusException refusal && !exchange.isCommitted()
                 ? Replies.error(exchange, refusal.status(), refusal.getMessage())

@@ -26,7 +26,6 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
-import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
@@ -56,15 +55,7 @@ final class ReferenceBinder {
         if (bound.isEmpty() || endpoint.tag().equals(Tags.REFERENCE)) {
             return handler;
         }
-        return exchange -> {
-            Exchange resolved;
-            try {
-                resolved = resolve(bound, exchange);
-            } catch (HttpStatusException e) {
-                return Replies.error(exchange, e.status(), e.getMessage());
-            }
-            return handler.handle(resolved);
-        };
+        return exchange -> handler.handle(resolve(bound, exchange));
     }
 
     private static String format(Parameter parameter) {

@@ -66,13 +66,21 @@ final class Connecting {
         if (Encoding.of(encoding) == null) {
             throw CtlException.doing("", "unsupported encoding: \"" + encoding + "\"; use text, json or table");
         }
-        return settings(target(global, environment), global, environment);
+        Target target = target(global, environment);
+        if (target.context.isEmpty()) {
+            return settings(target, true, global, environment);
+        }
+        Context context = target.context.get();
+        return context.trust()
+                .with(environment)
+                .applyTo(settings(target, context.checkCertificate(), global, environment));
     }
 
-    static ClientSettings settings(Target target, Options global, Map<String, String> environment) {
-        boolean checkCertificate = global.has("no-check-certificate")
-                ? !global.flag("no-check-certificate")
-                : target.context.map(Context::checkCertificate).orElse(true);
+    /** The settings without a context's trust. {@code --no-check-certificate} overrides {@code checksByDefault}. */
+    static ClientSettings settings(
+            Target target, boolean checksByDefault, Options global, Map<String, String> environment) {
+        boolean checkCertificate =
+                global.has("no-check-certificate") ? !global.flag("no-check-certificate") : checksByDefault;
         // Every command comes here, and streams would load about twenty more classes.
         List<Multiaddr> addresses = new ArrayList<>();
         boolean libp2p = false;
@@ -88,9 +96,6 @@ final class Connecting {
                         // the reference takes negative numbers for no limit, too
                         Duration.ofSeconds(Math.max(0, Integer.parseInt(global.value("timeout")))))
                 .withProxies(Proxies.of(environment));
-        if (target.context.isPresent()) {
-            settings = target.context.get().trust().with(environment).applyTo(settings);
-        }
         if (!target.credentials.token().isEmpty()) {
             settings = settings.withToken(target.credentials.token());
         }

@@ -98,7 +98,7 @@ final class Login {
     private Session signIn(List<ApiAddress> hosts, Credentials credentials, Contexts stored) throws IOException {
         Target target = Connecting.target(hosts, credentials, global);
         try {
-            return verify(new Target(hosts, target.https(), credentials, Optional.of(unverified(target, stored))));
+            return verify(target, stored.forHost(target.host()));
         } catch (ApiException e) {
             if (e.code() == 401 && !credentials.isGiven()) {
                 return signIn(hosts, readToken(), stored);
@@ -112,27 +112,19 @@ final class Login {
         }
     }
 
-    /** The context to try. It keeps what an earlier login has stored about this server's certificate. */
-    private Context unverified(Target target, Contexts stored) {
-        String host = target.host();
+    /** The fingerprint that was given, or what an earlier login has stored about this server's certificate. */
+    private ServerTrust trust(Target target, Optional<Context> earlier) {
         if (call.given("fingerprint")) {
-            if (!host.startsWith("https://")
+            if (!target.host().startsWith("https://")
                     || global.flag("no-check-certificate")
                     || call.option("fingerprint").isBlank()) {
                 throw call.unusable(
                         "fingerprint", "it needs a value and an https:// URL, and excludes --no-check-certificate");
             }
-            return new Context("", host, "", "", true, new ServerTrust(call.option("fingerprint"), "", ""));
+            return new ServerTrust(call.option("fingerprint"), "", "");
         }
-        Optional<Context> earlier = stored.forHost(host);
         ServerTrust trust = earlier.map(Context::trust).orElse(ServerTrust.SYSTEM);
-        return new Context(
-                "",
-                host,
-                "",
-                "",
-                earlier.map(Context::checkCertificate).orElse(true),
-                target.https() ? trust.with(environment) : trust);
+        return target.https() ? trust.with(environment) : trust;
     }
 
     private static String advice(ApiException e, Credentials credentials) {
@@ -147,9 +139,11 @@ final class Login {
                 : "Check the scheme, port and path of the REST API, as in http://HOST:9094.";
     }
 
-    private Session verify(Target target) {
-        ClientSettings settings = Connecting.settings(target, global, environment);
-        ServerTrust trust = target.context().orElseThrow().trust();
+    private Session verify(Target target, Optional<Context> earlier) {
+        ServerTrust trust = trust(target, earlier);
+        boolean checks = call.given("fingerprint")
+                || earlier.map(Context::checkCertificate).orElse(true);
+        ClientSettings settings = trust.applyTo(Connecting.settings(target, checks, global, environment));
         try (ClusterClient client =
                 new ClusterClient(global.has("timeout") ? settings : settings.withTimeout(TIMEOUT))) {
             Optional<Object> caller = whoAmI(client);
