@@ -30,7 +30,7 @@ public enum PeerSize {
     EVENT_LOOPS(1),
     /** The selectors of each HTTP listener. */
     HTTP_SELECTORS(1),
-    /** The threads that accept pin requests. Up to four more, but not more than these, send the responses under CRDT. */
+    /** The threads that accept pin requests. It also limits the threads that send the responses of one CRDT commit. */
     PIN_THREADS(1),
     /** The threads that hash the blocks of adds. With 1, each add hashes on its own thread. */
     HASH_THREADS(1),
