@@ -15,6 +15,7 @@ package org.pinion.itests.testkit;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -43,7 +44,10 @@ public final class CuttingProxy implements AutoCloseable {
         return sent.getAndSet(0);
     }
 
-    /** Closes the connection that brings the count of {@link #takeSentBytes} to that number, once. */
+    /**
+     * Cuts the connection that brings the count of {@link #takeSentBytes} to that number, once. The server sees the end of the stream, and
+     * whatever it responds still reaches the client.
+     */
     public void cutAt(long bytes) {
         cutAt.set(bytes);
     }
@@ -76,6 +80,8 @@ public final class CuttingProxy implements AutoCloseable {
             for (int size = in.read(buffer); size >= 0; size = in.read(buffer)) {
                 if (counts && sent.addAndGet(size) >= cutAt.get()) {
                     cutAt.set(Long.MAX_VALUE);
+                    to.shutdownOutput();
+                    in.transferTo(OutputStream.nullOutputStream());
                     return;
                 }
                 to.getOutputStream().write(buffer, 0, size);

@@ -231,6 +231,24 @@ class StreamEndingsTest {
         }
     }
 
+    /** A TCP proxy passes a broken link on as the end of the stream, and may still deliver the response. */
+    @Test
+    void anUploadThatBreaksOffEndsAsABrokenConnectionAndNotAsARefusal() throws IOException {
+        for (String body : List.of("Content-Length: 2\r\n\r\na", "Transfer-Encoding: chunked\r\n\r\n2\r\n")) {
+            try (Socket socket = send("POST /echo HTTP/1.1\r\n" + DIRECT + RECORD + body)) {
+                socket.shutdownOutput();
+                assertThat(socket.getInputStream()).as(body).hasContent("");
+            }
+        }
+    }
+
+    @Test
+    void aMalformedChunkIsABadRequest() throws IOException {
+        try (Socket socket = send("POST /echo HTTP/1.1\r\n" + DIRECT + "Transfer-Encoding: chunked\r\n\r\nxyz\r\n")) {
+            assertThat(socket.getInputStream().readNBytes(12)).asString(UTF_8).isEqualTo("HTTP/1.1 400");
+        }
+    }
+
     @Test
     void aLongDownloadBeginsThoughItsRequestBodyIsNotReadToTheEnd() throws IOException {
         try (Socket socket = send("POST /download HTTP/1.0\r\n" + NGINX + "Content-Length: 2\r\n\r\nab")) {

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -94,7 +95,7 @@ public final class JettyExchange implements Exchange {
         if (stream == null) {
             ConnectionMetaData connection = request.getConnectionMetaData();
             stream = new IdleTimeoutInputStream(
-                    upload().track(Content.Source.asInputStream(request)),
+                    upload().track(Content.Source.asInputStream(request), this::closeIfTruncated),
                     BODY_IDLE,
                     connection.getConnector().getScheduler(),
                     this::abortUpload);
@@ -110,6 +111,17 @@ public final class JettyExchange implements Exchange {
             upload = progress;
         }
         return progress;
+    }
+
+    /**
+     * Closes a connection that has ended in the middle of the body. A TCP proxy might still deliver an error response, and the client
+     * would take that for a refusal instead of resuming its upload.
+     */
+    private void closeIfTruncated(Throwable failure) {
+        EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
+        if (endPoint.isInputShutdown()) {
+            endPoint.close(failure);
+        }
     }
 
     /** Aborts a stalled upload: closes the connection, or fails only the stream with HTTP/2. */
@@ -153,6 +165,7 @@ public final class JettyExchange implements Exchange {
                 return;
             }
             if (Content.Chunk.isFailure(read)) {
+                closeIfTruncated(read.getFailure());
                 next.completeExceptionally(read.getFailure());
                 return;
             }

@@ -16,6 +16,7 @@ package org.pinion.api.server.exchange;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Consumer;
 import org.eclipse.jetty.util.NanoTime;
 
 /** Tracks how much of a request body its handler has read. One thread at a time writes; any thread reads. */
@@ -33,21 +34,25 @@ final class UploadProgress {
         }
     }
 
-    /** A view of the body that reports what is read from it. */
-    InputStream track(InputStream body) {
+    /** A view of the body that reports what is read from it. {@code onFailure} sees an error before the reader does. */
+    InputStream track(InputStream body, Consumer<IOException> onFailure) {
         return new FilterInputStream(body) {
             @Override
             public int read() throws IOException {
-                int next = in.read();
-                advance(next < 0 ? -1 : 1);
-                return next;
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
             }
 
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
-                int size = in.read(target, offset, length);
-                advance(size);
-                return size;
+                try {
+                    int size = in.read(target, offset, length);
+                    advance(size);
+                    return size;
+                } catch (IOException e) {
+                    onFailure.accept(e);
+                    throw e;
+                }
             }
         };
     }
