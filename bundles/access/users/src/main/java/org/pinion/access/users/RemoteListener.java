@@ -85,6 +85,7 @@ final class RemoteListener {
                 config.save(KEY, "null");
             }
         } catch (IOException | ClusterException e) {
+            e.addSuppressed(cause);
             throw new IOException(
                     cause.getMessage() + "; also set " + KEY + " to null, which failed: " + e.getMessage(), e);
         }
