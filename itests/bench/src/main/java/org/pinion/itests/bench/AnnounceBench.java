@@ -57,7 +57,7 @@ final class AnnounceBench {
                     .lines()
                     .findFirst()
                     .orElseThrow();
-            peer.init("", json -> {
+            peer.initUnhurried("", json -> {
                 json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
                 json.withArray("/ipfs_connector/embedded/routing_bootstrap").add(address);
             });

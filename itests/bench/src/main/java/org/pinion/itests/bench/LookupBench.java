@@ -75,7 +75,7 @@ final class LookupBench {
                             config.withArray("/Bootstrap").add(nodes.address());
                         })
                         .awaitReady();
-                TestPeer peer = new TestPeer("lookup", folder.resolve("ours")).init("", json -> {
+                TestPeer peer = new TestPeer("lookup", folder.resolve("ours")).initUnhurried("", json -> {
                     json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc);
                     json.withArray("/ipfs_connector/embedded/routing_bootstrap").add(nodes.address());
                 })) {

@@ -44,7 +44,7 @@ final class MoveRateBench {
     MoveRateBench(Path folder, Table table) throws IOException {
         this.folder = Files.createDirectories(folder);
         this.table = table;
-        cluster = TestCluster.of(
+        cluster = TestCluster.unhurried(
                 3, folder, json -> json.withObject("/maintenance/repair").put("grace_period", "1s"));
         source = cluster.peer(0);
         target = cluster.peer(1);

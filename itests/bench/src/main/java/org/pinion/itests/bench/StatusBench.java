@@ -41,7 +41,7 @@ final class StatusBench {
         try (OutputStream out = Files.newOutputStream(lines)) {
             Pins.writeExport(out, PINS);
         }
-        try (TestCluster cluster = TestCluster.of(PEERS, folder, json -> {})) {
+        try (TestCluster cluster = TestCluster.unhurried(PEERS, folder, json -> {})) {
             cluster.peer(0).service("state", "import", "-f", lines.toString()).expectSuccess();
             cluster.start();
             for (TestPeer peer : cluster.peers()) {

@@ -52,7 +52,8 @@ final class SwapBench {
     }
 
     void run() throws Exception {
-        try (TestPeer peer = new TestPeer("bench-swap", folder.resolve("peer")).init(TestCluster.SECRET, json -> {})) {
+        try (TestPeer peer =
+                new TestPeer("bench-swap", folder.resolve("peer")).initUnhurried(TestCluster.SECRET, json -> {})) {
             peer.start();
             Bench.awaitQuiet(peer);
             drops(peer);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Several peers with one secret that know each other. */
 public final class TestCluster implements AutoCloseable {
@@ -45,6 +46,13 @@ public final class TestCluster implements AutoCloseable {
             peers.add(new TestPeer("peer" + i, folder.resolve("peer" + i)).init(SECRET, change));
         }
         return of(peers);
+    }
+
+    /** The same with the intervals and the JIT compilers that users have, for measurements. */
+    public static TestCluster unhurried(int count, Path folder, Consumer<ObjectNode> change) {
+        return of(IntStream.range(0, count)
+                .mapToObj(i -> new TestPeer("peer" + i, folder.resolve("peer" + i)).initUnhurried(SECRET, change))
+                .toList());
     }
 
     /** A view of running peers, whose files it leaves alone. */
