@@ -70,7 +70,8 @@ class MemoryTest {
         assertThat(named.find()).isTrue();
         long limit = Long.parseLong(named.group(1)) << 20;
         try (TestPeer peer = new TestPeer("large", folder.resolve("large"))
-                .init(TestCluster.SECRET, json -> {})
+                .initUnhurried(TestCluster.SECRET, json -> {})
+                .with("PINION_MEMORY", named.group(1) + "MiB")
                 .start()) {
             addOneGigabyte(peer);
             look(peer, "an add of 1 GB", limit);
