@@ -597,9 +597,12 @@ class TwoHostsTest {
     void aClosedHostFailsWhatWaits() throws IOException {
         Host a = hosts.open();
         Host b = hosts.open();
-        b.handle(ECHO, stream -> {});
+        CompletableFuture<Stream> accepted = new CompletableFuture<>();
+        b.handle(ECHO, accepted::complete);
         Stream stream = await(connect(a, b).newStream(List.of(ECHO)));
         var reading = stream.read();
+        // A closing host resets a stream that it has not accepted yet.
+        await(accepted);
 
         b.close();
         assertThat(reasonOf(reading)).isEqualTo(Reason.CLOSED);
