@@ -162,7 +162,11 @@ abstract class NamesWithKuboCases {
     }
 
     private void assertSameResults(String theirs) throws Exception {
-        String inner = ipfs(theirs, "name", "publish", "-Q", "--v1compat=false", "--ttl=90s", B);
+        String inner = ipfs(theirs, "key", "gen", "inner");
+        ipfs(theirs, "name", "publish", "--key", "inner", "--v1compat=false", "--ttl=90s", B);
+        // A minute after its start, Kubo republishes the record of every key that it has, which would supersede the
+        // saved one.
+        ipfs(theirs, "key", "rm", "inner");
         String outer = ipfs(ours, "name", "publish", "-Q", "/ipns/" + inner);
         String record = saveRecord(ours, inner).toString();
         for (String command : List.of(
