@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -41,17 +42,18 @@ public final class TestCluster implements AutoCloseable {
 
     /** Makes the peers' files in folders below {@code folder}; nothing is started. */
     public static TestCluster of(int count, Path folder, Consumer<ObjectNode> change) {
-        List<TestPeer> peers = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            peers.add(new TestPeer("peer" + i, folder.resolve("peer" + i)).init(SECRET, change));
-        }
-        return of(peers);
+        return numbered(count, folder, peer -> peer.init(SECRET, change));
     }
 
     /** The same with the intervals and the JIT compilers that users have, for measurements. */
     public static TestCluster unhurried(int count, Path folder, Consumer<ObjectNode> change) {
+        return numbered(count, folder, peer -> peer.initUnhurried(SECRET, change));
+    }
+
+    private static TestCluster numbered(int count, Path folder, UnaryOperator<TestPeer> init) {
         return of(IntStream.range(0, count)
-                .mapToObj(i -> new TestPeer("peer" + i, folder.resolve("peer" + i)).initUnhurried(SECRET, change))
+                .mapToObj(i -> new TestPeer("peer" + i, folder.resolve("peer" + i)))
+                .map(init)
                 .toList());
     }
 
