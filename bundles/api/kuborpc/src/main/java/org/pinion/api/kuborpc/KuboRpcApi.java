@@ -14,7 +14,6 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,8 +74,6 @@ public final class KuboRpcApi implements HttpApi {
     private static final int MAX_RUNNING = 64;
     private static final int MAX_WAITING = 256;
     private static final String BUSY = MAX_RUNNING + " commands run already and " + MAX_WAITING + " wait";
-    private static final int SKIP_BYTES = 16 << 10;
-    private static final int MAX_SKIPPED_BYTES = 64 << 20;
 
     private final HttpSettings settings;
     private final Access access;
@@ -270,7 +267,6 @@ public final class KuboRpcApi implements HttpApi {
             } else {
                 Exchanges.sendText(exchange, 400, String.valueOf(e.getMessage()));
             }
-            skipBody(exchange);
         } catch (ClientGoneException e) {
             throw e.toClusterException();
         } catch (ClusterException e) {
@@ -296,23 +292,5 @@ public final class KuboRpcApi implements HttpApi {
         }
         String text = failure.getMessage();
         Reply.error(exchange, status, text == null ? failure.toString() : text);
-        skipBody(exchange);
-    }
-
-    /** Clients that still send see the answer only if the connection stays open for as long; Kubo's program is one. */
-    private static void skipBody(Exchange exchange) {
-        byte[] nowhere = new byte[SKIP_BYTES];
-        try {
-            InputStream body = exchange.body();
-            for (int left = MAX_SKIPPED_BYTES; left > 0; ) {
-                int size = body.read(nowhere, 0, Math.min(left, nowhere.length));
-                if (size < 0) {
-                    return;
-                }
-                left -= size;
-            }
-        } catch (IOException | RuntimeException gone) {
-            LOG.debug("client left: {}", gone.getMessage());
-        }
     }
 }

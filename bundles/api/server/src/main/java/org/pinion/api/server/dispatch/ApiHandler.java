@@ -181,11 +181,12 @@ public final class ApiHandler {
         Exchange.Request info = info(request, target == null ? "/" : target.path);
         JettyExchange exchange = new JettyExchange(info, request, response);
         DisconnectAwareEndPoint socket = DisconnectAwareEndPoint.of(request);
-        Callback last = callback;
+        Callback ended = callback;
         if (socket != null) {
             socket.requestBegins(request.getConnectionMetaData().getHttpVersion());
-            last = Callback.from(callback, socket::requestEnds);
+            ended = Callback.from(callback, socket::requestEnds);
         }
+        Callback last = exchange.afterBody(ended);
         if (HttpProtocols.isTooLarge(request, live().settings, api.maxRequestLineBytes())) {
             Response.writeError(request, response, last, HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431);
             return;

@@ -23,10 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.eclipse.jetty.http.HttpVersion;
-import org.eclipse.jetty.io.Content;
-import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
@@ -38,18 +34,11 @@ import org.pinion.spi.http.Exchange;
 
 /** An {@link Exchange} on Jetty. For one thread at a time, except {@link #stop} and {@link #revoke}. */
 public final class JettyExchange implements Exchange {
-    /** How long a read waits for more of the request body. */
-    private static final Duration BODY_IDLE = Duration.ofMinutes(5);
 
     private Request info;
     private final org.eclipse.jetty.server.Request request;
     private final ResponseWriter writer;
-    private volatile @Nullable IdleTimeoutInputStream body;
-
-    /** Null until the handler begins to read the body. */
-    private volatile @Nullable UploadProgress upload;
-    /** The chunk that {@link #read} returned last; the next read releases it. */
-    private Content.@Nullable Chunk chunk;
+    private final RequestBody body;
 
     private volatile @Nullable ClusterException stopped;
     private volatile Caller caller = Caller.ANONYMOUS;
@@ -70,7 +59,8 @@ public final class JettyExchange implements Exchange {
     public JettyExchange(Request info, org.eclipse.jetty.server.Request request, Response response) {
         this.info = info;
         this.request = request;
-        this.writer = new ResponseWriter(request, response);
+        this.body = new RequestBody(request);
+        this.writer = new ResponseWriter(request, response, body);
     }
 
     @Override
@@ -91,98 +81,13 @@ public final class JettyExchange implements Exchange {
     @Override
     public InputStream body() throws IOException {
         refuseStopped();
-        IdleTimeoutInputStream stream = body;
-        if (stream == null) {
-            ConnectionMetaData connection = request.getConnectionMetaData();
-            stream = new IdleTimeoutInputStream(
-                    upload().track(Content.Source.asInputStream(request), this::closeIfTruncated),
-                    BODY_IDLE,
-                    connection.getConnector().getScheduler(),
-                    this::abortUpload);
-            body = stream;
-        }
-        return stream;
-    }
-
-    private UploadProgress upload() {
-        UploadProgress progress = upload;
-        if (progress == null) {
-            progress = new UploadProgress(request.getLength());
-            upload = progress;
-        }
-        return progress;
-    }
-
-    /**
-     * Closes a connection that has ended in the middle of the body. A TCP proxy might still deliver an error response, and the client
-     * would take that for a refusal instead of resuming its upload.
-     */
-    private void closeIfTruncated(Throwable failure) {
-        EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
-        if (endPoint.isInputShutdown()) {
-            endPoint.close(failure);
-        }
-    }
-
-    /** Aborts a stalled upload: closes the connection, or fails only the stream with HTTP/2. */
-    private void abortUpload(TimeoutException reason) {
-        ConnectionMetaData connection = request.getConnectionMetaData();
-        if (connection.getHttpVersion() == HttpVersion.HTTP_2) {
-            request.fail(reason);
-        } else {
-            connection.getConnection().getEndPoint().close(reason);
-        }
+        return body.stream();
     }
 
     @Override
     public CompletableFuture<Optional<ByteBuffer>> read() {
         refuseStopped();
-        Content.Chunk last = chunk;
-        if (last != null) {
-            chunk = null;
-            last.release();
-        }
-        CompletableFuture<Optional<ByteBuffer>> next = new CompletableFuture<>();
-        read(next);
-        return next;
-    }
-
-    private void read(CompletableFuture<Optional<ByteBuffer>> next) {
-        try {
-            readChunk(next);
-        } catch (IllegalStateException answered) {
-            // the response is complete, so the rest of the body is discarded
-            next.completeExceptionally(answered);
-        }
-    }
-
-    private void readChunk(CompletableFuture<Optional<ByteBuffer>> next) {
-        UploadProgress progress = upload();
-        while (true) {
-            Content.Chunk read = request.read();
-            if (read == null) {
-                request.demand(() -> read(next));
-                return;
-            }
-            if (Content.Chunk.isFailure(read)) {
-                closeIfTruncated(read.getFailure());
-                next.completeExceptionally(read.getFailure());
-                return;
-            }
-            if (read.hasRemaining()) {
-                chunk = read;
-                progress.advance(read.remaining());
-                next.complete(Optional.of(read.getByteBuffer()));
-                return;
-            }
-            read.release();
-            if (read.isLast()) {
-                progress.advance(-1);
-                watchAgain();
-                next.complete(Optional.empty());
-                return;
-            }
-        }
+        return body.read(this::watchAgain);
     }
 
     @Override
@@ -286,7 +191,7 @@ public final class JettyExchange implements Exchange {
     @Override
     public CompletableFuture<Void> write(ByteBuffer data) {
         refuseStopped();
-        return writer.write(data, upload);
+        return writer.write(data);
     }
 
     @Override
@@ -297,7 +202,12 @@ public final class JettyExchange implements Exchange {
     /** Ends the response after the last write. */
     public void finish(Callback callback) {
         unwatch();
-        writer.finish(callback, upload);
+        writer.finish(callback);
+    }
+
+    /** Wraps Jetty's callback, so that the request ends only after the unread rest of its body was discarded. */
+    public Callback afterBody(Callback callback) {
+        return Callback.from(callback.getInvocationType(), () -> body.discard(callback::succeeded), callback::failed);
     }
 
     /** Ends the response in a way that every HTTP client reports as an error. */
@@ -339,10 +249,7 @@ public final class JettyExchange implements Exchange {
         }
         unwatch();
         writer.close();
-        IdleTimeoutInputStream stream = body;
-        if (stream != null) {
-            stream.cancelTimer();
-        }
+        body.cancelTimer();
     }
 
     /** Drops what a handler prepared but did not send. */
@@ -376,7 +283,7 @@ public final class JettyExchange implements Exchange {
             return;
         }
         if (revoked) {
-            abortUpload(new TimeoutException(reason));
+            body.abort(new TimeoutException(reason));
         } else {
             revoked = true;
             failed(code.httpStatus(), reason);

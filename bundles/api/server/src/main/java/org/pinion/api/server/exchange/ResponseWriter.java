@@ -51,6 +51,7 @@ public final class ResponseWriter implements AutoCloseable {
 
     private final Request request;
     private final Response response;
+    private final RequestBody body;
     private final List<Header> base = new ArrayList<>();
     private final List<Header> headers = new ArrayList<>();
     private final Set<String> announced = new HashSet<>();
@@ -73,9 +74,10 @@ public final class ResponseWriter implements AutoCloseable {
 
     private CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
 
-    ResponseWriter(Request request, Response response) {
+    ResponseWriter(Request request, Response response, RequestBody body) {
         this.request = request;
         this.response = response;
+        this.body = body;
     }
 
     void status(int value) {
@@ -117,15 +119,12 @@ public final class ResponseWriter implements AutoCloseable {
         return committed;
     }
 
-    /**
-     * Sends bytes, or stores them while the client is still uploading.
-     *
-     * @param upload null if the handler has not begun to read the request body
-     */
-    CompletableFuture<Void> write(ByteBuffer data, @Nullable UploadProgress upload) {
+    /** Sends bytes, or stores them while the client is still uploading. */
+    CompletableFuture<Void> write(ByteBuffer data) {
         if (whole && !data.hasRemaining()) {
             return lastWrite;
         }
+        UploadProgress upload = body.progress();
         if (!committed && upload != null && headerValue("Content-Length").isEmpty()) {
             held = HeldResponse.begin(trailerSupport(), upload, needsAbort());
         }
@@ -143,7 +142,7 @@ public final class ResponseWriter implements AutoCloseable {
         sendHead();
         whole = first && isAll(data);
         if (whole) {
-            announceCloseIfBodyIsDue(upload);
+            announceCloseIfBodyIsDue();
         }
         lastWrite = send(whole, data);
         return lastWrite;
@@ -191,29 +190,25 @@ public final class ResponseWriter implements AutoCloseable {
     }
 
     /**
-     * If some of the request body is still to come after the response, Jetty closes the connection. The head has to say so, or the
+     * If some of the request body is still to come after the response, the connection may be closed. The head has to say so, or the
      * client would send its next request there and lose it. A body that the handler has not begun to read is discarded. One that it
      * has begun is left to it, and only an error shows that it will not read on.
      */
-    private void announceCloseIfBodyIsDue(@Nullable UploadProgress upload) {
-        if (request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_1_1
-                || (request.getLength() <= 0 && !request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING))) {
+    private void announceCloseIfBodyIsDue() {
+        if (request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_1_1 || !body.exists()) {
             return;
         }
-        boolean isDue = upload == null ? !request.consumeAvailable() : status >= 400 && !upload.isCompleteFor(0);
+        UploadProgress upload = body.progress();
+        boolean isDue = upload == null ? !body.discardAvailable() : status >= 400 && !upload.isCompleteFor(0);
         if (isDue) {
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
     }
 
-    /**
-     * Ends the response after the last write.
-     *
-     * @param upload null if the handler has not begun to read the request body
-     */
-    void finish(Callback callback, @Nullable UploadProgress upload) {
+    /** Ends the response after the last write. */
+    void finish(Callback callback) {
         if (!headSent) {
-            announceCloseIfBodyIsDue(upload);
+            announceCloseIfBodyIsDue();
         }
         committed = true;
         HeldResponse holding = headSent ? null : held;

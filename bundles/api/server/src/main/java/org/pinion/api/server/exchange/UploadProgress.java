@@ -13,10 +13,6 @@
  */
 package org.pinion.api.server.exchange;
 
-import java.io.FilterInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.function.Consumer;
 import org.eclipse.jetty.util.NanoTime;
 
 /** Tracks how much of a request body its handler has read. One thread at a time writes; any thread reads. */
@@ -32,29 +28,6 @@ final class UploadProgress {
         if (lengthBytes == 0) {
             end();
         }
-    }
-
-    /** A view of the body that reports what is read from it. {@code onFailure} sees an error before the reader does. */
-    InputStream track(InputStream body, Consumer<IOException> onFailure) {
-        return new FilterInputStream(body) {
-            @Override
-            public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
-
-            @Override
-            public int read(byte[] target, int offset, int length) throws IOException {
-                try {
-                    int size = in.read(target, offset, length);
-                    advance(size);
-                    return size;
-                } catch (IOException e) {
-                    onFailure.accept(e);
-                    throw e;
-                }
-            }
-        };
     }
 
     /** Reports the result of a read: a number of bytes, or -1 at the end. */
