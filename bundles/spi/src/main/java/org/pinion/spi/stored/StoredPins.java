@@ -1,0 +1,39 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.stored;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.ipld.multiformats.Cid;
+
+/**
+ * Decides whether a pin is stored, which it is when its minimum of complete, fsynced copies is on peers that count. Any thread;
+ * completions must not block.
+ */
+@ProviderType
+public interface StoredPins {
+    /**
+     * Follows the copies of a pin until the watch is closed. A CID that is not in the pin set has no copies.
+     *
+     * @throws org.pinion.spi.ClusterException {@code UNAVAILABLE} if too many watches are open
+     */
+    StorageWatch watch(Cid cid);
+
+    /**
+     * Completes once a pin is stored. The stage fails with a {@link org.pinion.spi.ClusterException} that names the peers and their
+     * reasons when the timeout has passed or the pin {@linkplain StorageStatus#hasFailed has failed}.
+     */
+    CompletionStage<StorageStatus> whenStored(Cid cid, Duration timeout);
+}
