@@ -23,6 +23,7 @@ import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.MemberAgreement;
+import org.pinion.toolkit.internal.Members;
 
 /** Assembles this package: the pings and metrics that this peer publishes, and the checks on those of the others. */
 public final class HeartbeatModule {
@@ -58,6 +59,7 @@ public final class HeartbeatModule {
                 MetricListener.class,
                 AlertListener.class);
         services.add(PeerNames.class, new MemberNames(peer, members));
+        services.add(Members.class, new MemberSnapshots(peer, members), MetricListener.class, AlertListener.class);
         services.add(InformerTrigger.class, informers);
         services.add(ProblemSource.class, new ClockSkew(peer));
         services.add(ProblemSource.class, new FullPeers(peer));
