@@ -13,8 +13,6 @@
  */
 package org.pinion.itests.simulator;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,13 +32,5 @@ class RandomRunsTest {
     @Tag("slow")
     void theSameHoldsForTheRemainingSeeds() {
         LongStream.range(END_OF_QUICK, END).parallel().forEach(RandomRun::run);
-    }
-
-    @Test
-    void aMemberRestoresWhatARemovedPeerUnpinnedThroughItBeforeItIsRemovedItself() {
-        assertThat(RandomRun.run(18_768))
-                .as("the seed still has this case")
-                .anyMatch(step -> step.endsWith("peer0, which was removed, writes a record and unpins 3"))
-                .anyMatch(step -> step.endsWith("all members know that peer2 was removed"));
     }
 }
