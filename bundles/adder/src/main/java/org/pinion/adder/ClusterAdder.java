@@ -109,7 +109,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         int threads = PeerSize.HASH_THREADS.value();
         hashers = executors.workers("adder.hash", threads, threads);
         hashes = new HashPool(hashers, threads);
-        parts.provide(UploadLookups.class, new UploadLookupService(self, parts, guards));
+        parts.provide(UploadLookups.class, new UploadLookupService(parts, guards));
     }
 
     /** Ends dials under way, and who waits for a component. */

@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.pinion.adder.RemoteLeases.Location;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagLinks;
@@ -31,10 +30,11 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.internal.BlockLeaseProtocol;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Terms;
+import org.pinion.toolkit.internal.MemberState;
+import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.UploadLookups;
 import org.pinion.toolkit.query.Queries;
 
@@ -45,16 +45,14 @@ final class UploadLookupService implements UploadLookups {
     /** Short, because every large upload begins with a sample, which also goes to peers that have just died. */
     private static final Duration SAMPLE_TIMEOUT = Duration.ofSeconds(3);
 
-    private final PeerId self;
     private final Queries queries;
     private final Guards guards;
-    private final Part<PeerNames> members;
+    private final Part<Members> members;
 
-    UploadLookupService(PeerId self, Parts parts, Guards guards) {
-        this.self = self;
+    UploadLookupService(Parts parts, Guards guards) {
         this.guards = guards;
         queries = new Queries(parts);
-        members = parts.of(PeerNames.class);
+        members = parts.of(Members.class);
     }
 
     @Override
@@ -64,9 +62,9 @@ final class UploadLookupService implements UploadLookups {
                     + " characters, but this one has " + request.blocks().size() + " and "
                     + request.upload().length());
         }
-        List<PeerId> peers = Stream.concat(
-                        Stream.of(self), members.get().live().stream().map(PeerNames.Member::peer))
-                .distinct()
+        List<PeerId> peers = members.get().snapshot().peers().stream()
+                .filter(member -> member.online() && member.mayHoldContent())
+                .map(MemberState::peer)
                 .filter(peer -> request.peers().isEmpty() || request.peers().contains(peer))
                 .toList();
         RemoteLeases leases = new RemoteLeases(
