@@ -68,10 +68,14 @@ modules_with_tests() {
     done | modules_of_tests
 }
 
+changed_files() {
+    git diff --name-only --no-renames "$1" && git ls-files --others --exclude-standard
+}
+
 # changed_modules COMMIT: the modules that differ from the commit, and those that depend on a changed main source or POM.
 changed_modules() {
     local files module artifact reactor sources=()
-    files=$(git diff --name-only --no-renames "$1" && git ls-files --others --exclude-standard) || return
+    files=$(changed_files "$1") || return
     [ -n "$files" ] || return 0
     if grep -qE '^(pom\.xml|\.mvn/|itests/units/|etc/build/test-jvm)' <<<"$files"; then
         modules
@@ -143,10 +147,10 @@ run_tier() {
     wait
 }
 
-# build_for_tier TIER LONG MODULE...: builds no more than these tests need.
+# build_for_tier TIER LONG CLASSES MODULE...: builds no more than these tests need. CLASSES is the value of -Dtest, or empty.
 build_for_tier() {
-    local tier=$1 long=$2
-    shift 2
+    local tier=$1 long=$2 classes=$3
+    shift 3
     if [[ ! "$* " =~ (packages|container|acceptance|interop)\  && ($tier == quick || $* != *architecture*) ]]; then
         build_jars && build_test_kit
         return
@@ -158,16 +162,23 @@ build_for_tier() {
     if [[ -n $long && $* =~ acceptance|packages ]]; then
         export PINION_EARLIER_PACKAGES=$last_release_folder-packages
         build_packages && build_last_release "$PINION_EARLIER_PACKAGES" || return
-    elif [[ $* =~ acceptance|architecture ]] && [ -n "$compares_releases" ]; then
+    elif [[ $* =~ acceptance|architecture && (-z $classes || $classes =~ UpgradeTest|LastReleaseTest) ]]; then
         build_last_release
     fi
     [ ! -d "$last_release_folder" ] || export PINION_EARLIER=${PINION_EARLIER:-$last_release_folder}
 }
 
+# report_changed_peer_tests COMMIT: --changed starts no peer, so its green verdict says nothing about these classes.
+report_changed_peer_tests() {
+    local classes
+    classes=$(changed_files "$1" | sed -nE 's,^(itests/(container|acceptance|interop)|karaf-assembly/packages)/src/test/java/.*/([A-Za-z0-9]+Test)\.java$,\3,p')
+    [ -z "$classes" ] || echo "Changed tests that need the distribution are left out; run: ./pinion test -Dtest=$(comma_separated <<<"$classes")"
+}
+
 # run_tests ARGUMENT...: ./pinion test
 # shellcheck disable=SC2046,SC2086 # folders of modules have no blanks
 run_tests() {
-    local tier='' long='' base='' named='' pattern='' filtered='' compares_releases=1 chosen summary=()
+    local tier='' long='' base='' named='' pattern='' filtered='' chosen summary=()
     while [ $# -gt 0 ]; do
         case $1 in
             --changed) base=HEAD && if [[ ${2:--} != -* ]]; then base=$2 && shift; fi ;;
@@ -188,7 +199,10 @@ run_tests() {
         named=$(changed_modules "$base") || die "Maven cannot read the modules; \"mvn validate\" says why"
         chosen=$(matching -Fx "$named" <<<"$chosen" | matching -vE "$peer_modules|packages")
         [ -n "$chosen" ] || { echo "Nothing differs from $base, so no test ran." && return; }
+        report_changed_peer_tests "$base"
         tier=quick summary=(--peer-starts 0)
+    elif [[ -n $tier && -n $long$filtered ]]; then
+        die "--long, -Dtest and -Dgroups select from both tiers; run them without --integration"
     elif [[ -n $long$filtered || (-n $named && -z $tier) ]]; then
         tier=all
     elif [ -z "$tier" ]; then
@@ -197,7 +211,6 @@ run_tests() {
     if [ -n "$pattern" ]; then
         chosen=$(modules_with_tests "$pattern" $chosen)
         [ -n "$chosen" ] || die "no test class${named:+ of these modules} matches \"$pattern\""
-        [[ $pattern == *UpgradeTest* || $pattern == *LastReleaseTest* ]] || compares_releases=''
     fi
     if [ $tier = quick ]; then
         summary+=(--quick-seconds 30 --left-out "$(test_sources integration $(tested_modules) | grep -c .)")
@@ -208,7 +221,7 @@ run_tests() {
         [ -n "$chosen" ] || die "all tests of these modules are quick; run them without --integration"
     fi
     forget_stages
-    if build_for_tier $tier "$long" $chosen; then
+    if build_for_tier $tier "$long" "$pattern" $chosen; then
         [ -n "$filtered" ] || test_sources $tier $chosen | expect_test_classes
         step testing run_tier $tier $chosen
     else
