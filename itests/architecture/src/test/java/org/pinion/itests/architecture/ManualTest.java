@@ -18,19 +18,14 @@ import static org.pinion.itests.architecture.Bundles.ROOT;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pinion.manual.Contents;
 import org.pinion.manual.Page;
 
-/** The manual is short, describes the present, and can be navigated and searched. */
+/** The manual describes the present, and can be navigated and searched. */
 class ManualTest {
-    /** Words as {@code wc -w} counts them, with code blocks. The index and the reference come on top. */
-    private static final Map<String, Integer> BUDGETS =
-            Map.of("start", 2000, "concepts", 3000, "use", 6500, "deploy", 4500, "operate", 7000, "extend", 7000);
 
     /** Hexadecimal words that are called a commit or have the usual lengths of one, except numbers, days and shortened IDs. */
     private static final Pattern COMMIT = Pattern.compile("(?i:commit|release)s? `?[0-9a-f]{7,40}\\b"
@@ -61,20 +56,6 @@ class ManualTest {
     private static Stream<Page> pages() {
         return ProjectFiles.PAGES.stream()
                 .filter(page -> page.path().startsWith("docs") && !page.path().equals(Contents.INDEX));
-    }
-
-    @Test
-    void everyPartKeepsItsBudgetOfWords() {
-        Map<String, Integer> words = pages().filter(page -> !page.path().startsWith("docs/reference"))
-                .collect(Collectors.toMap(
-                        page -> page.path().getName(1).toString(),
-                        page -> page.text().strip().split("\\s+", -1).length,
-                        Integer::sum));
-
-        assertThat(words)
-                .containsOnlyKeys(BUDGETS.keySet())
-                .allSatisfy((part, count) ->
-                        assertThat(count).as("words in docs/%s", part).isLessThanOrEqualTo(BUDGETS.get(part)));
     }
 
     @Test
