@@ -33,11 +33,12 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.capacity.ReclaimablePins;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
@@ -56,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * Removes entries from this peer's trash and has the tracker unpin their copies. Releases run one after another, each in batches,
  * so the end of one implies the end of all earlier ones. Any thread.
  */
-final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
+final class TrashReleaseJob implements ReclaimablePins, AutoCloseable {
     /** How long a caller waits for a whole release. */
     static final Duration MAX_WAIT = TrashProtocol.EMPTY.timeout();
 
@@ -131,6 +132,20 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
         if (!isOffAndEmpty()) {
             Waits.awaitOrCancel(empty(), MAX_WAIT, "emptying the trash");
         }
+    }
+
+    @Override
+    public Cursor<Cid> roots() {
+        if (isOffAndEmpty()) {
+            return Cursor.empty();
+        }
+        updated();
+        return trash.store().list(null).map(TrashEntry::cid).filter(cid -> !trash.isPinned(cid));
+    }
+
+    @Override
+    public boolean isReclaimable(Cid root) {
+        return trash.store().get(root) != null && !trash.isPinned(root);
     }
 
     private boolean isOffAndEmpty() {

@@ -37,6 +37,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.capacity.ReclaimablePins;
 import org.pinion.spi.config.PolicySettings;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.events.Event;
@@ -253,6 +254,18 @@ class LocalTrashTest {
         assertThat(peer.figure("pinion_trash_pins")).isZero();
         peer.service(ReclaimableContent.class).releaseAll();
         assertThat(peer.held()).containsExactly(1);
+    }
+
+    @Test
+    void onlyContentThatIsNotPinnedAgainIsListedAsReclaimable() {
+        trash(1, 2);
+        peer.write(batch -> peer.state.put(batch, everywhere(2)));
+        ReclaimablePins content = (ReclaimablePins) peer.service(ReclaimableContent.class);
+
+        assertThat(content.roots().take(10)).containsExactly(cid(1));
+        assertThat(List.of(cid(1), cid(2), cid(3)))
+                .filteredOn(content::isReclaimable)
+                .containsExactly(cid(1));
     }
 
     @Test
