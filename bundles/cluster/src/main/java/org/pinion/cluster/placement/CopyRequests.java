@@ -25,23 +25,15 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.RpcFailures;
+import org.pinion.cluster.common.VerifiedStatuses;
 import org.pinion.common.BoundedMap;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.PinInfo;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.part.Part;
-import org.pinion.spi.pintracker.PinReconciler;
-import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -73,8 +65,7 @@ final class CopyRequests {
     private final PeerId self;
     private final Executors executors;
     private final Queries queries;
-    private final Part<RpcClient> rpc;
-    private final Part<PinTracker> tracker;
+    private final VerifiedStatuses statuses;
     private final Map<PeerId, Queue<Waiter>> queued = new HashMap<>();
     private final Set<PeerId> inFlight = new HashSet<>();
     private final Map<PeerId, Long> failedNanos = new BoundedMap<>(MAX_PEERS, false);
@@ -83,8 +74,7 @@ final class CopyRequests {
         self = peer.id();
         executors = peer.executors();
         queries = new Queries(peer.parts());
-        rpc = peer.part(RpcClient.class);
-        tracker = peer.part(PinTracker.class);
+        statuses = new VerifiedStatuses(peer);
     }
 
     /** Answers the other peers from now on. */
@@ -188,16 +178,8 @@ final class CopyRequests {
     }
 
     private CompletableFuture<CopyReport> askOne(PeerId peer, Cid cid) {
-        return status(peer, cid).handle((info, failure) -> CopyReport.of(info)).toCompletableFuture();
-    }
-
-    private CompletionStage<@Nullable PinInfo> status(PeerId peer, Cid cid) {
-        if (peer.equals(self)) {
-            return tracker.call(local -> PinReconciler.verifiedStatus(local, cid));
-        }
-        return rpc.call(client -> client.call(peer, RpcMethods.TRACKER_VERIFIED_STATUS, cid, TIMEOUT)
-                .exceptionallyCompose(failure -> RpcFailures.isUnknownMethod(failure)
-                        ? client.call(peer, RpcMethods.TRACKER_STATUS, cid, TIMEOUT)
-                        : CompletableFuture.failedFuture(failure)));
+        return statuses.of(peer, cid, TIMEOUT)
+                .handle((info, failure) -> CopyReport.of(info))
+                .toCompletableFuture();
     }
 }

@@ -13,9 +13,13 @@
  */
 package org.pinion.spi.stored;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 
 /**
  * The copies of a pin on the peers that count.
@@ -50,6 +54,15 @@ public record StorageStatus(int complete, int required, List<MissingCopy> missin
     public boolean hasFailed() {
         long failed = missing.stream().filter(MissingCopy::failed).count();
         return failed > 0 && complete + missing.size() - failed < required;
+    }
+
+    /** The failure of a wait that ends with this status: {@code STORAGE} if it {@linkplain #hasFailed has failed}, else {@code TIMEOUT}. */
+    public ClusterException notStored(Cid cid, Duration waited) {
+        String advice = "; \"ipfs-cluster-ctl status " + cid + "\" shows what the peers do next";
+        String time = waited.toMillisPart() == 0 ? waited.toSeconds() + "s" : waited.toMillis() + "ms";
+        return hasFailed()
+                ? new ClusterException(ErrorCode.STORAGE, cid + " is not stored: " + this + advice)
+                : new ClusterException(ErrorCode.TIMEOUT, cid + " is not stored after " + time + ": " + this + advice);
     }
 
     /** The status for people, such as "1 of 2 required copies; waiting for B (fetching)". */

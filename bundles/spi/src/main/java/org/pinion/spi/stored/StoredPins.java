@@ -25,7 +25,8 @@ import org.pinion.ipld.multiformats.Cid;
 @ProviderType
 public interface StoredPins {
     /**
-     * Follows the copies of a pin until the watch is closed. A CID that is not in the pin set has no copies.
+     * Follows the copies of a pin until the watch is closed. A CID that is not in the pin set has no copies, and has failed once
+     * it is removed or has not arrived for 90 seconds. Sharded content has the status of its first part that is not stored.
      *
      * @throws org.pinion.spi.ClusterException {@code UNAVAILABLE} if too many watches are open
      */
@@ -33,7 +34,8 @@ public interface StoredPins {
 
     /**
      * Completes once a pin is stored. The stage fails with a {@link org.pinion.spi.ClusterException} that names the peers and their
-     * reasons when the timeout has passed or the pin {@linkplain StorageStatus#hasFailed has failed}.
+     * reasons when the timeout has passed or the pin {@linkplain StorageStatus#hasFailed has failed}. Cancelling the
+     * stage ends the wait.
      */
     CompletionStage<StorageStatus> whenStored(Cid cid, Duration timeout);
 }

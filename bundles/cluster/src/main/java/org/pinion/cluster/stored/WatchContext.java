@@ -1,0 +1,34 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.stored;
+
+import java.time.Duration;
+import org.pinion.cluster.common.LocalPeer;
+import org.pinion.spi.exec.Lane;
+
+/**
+ * What all watches of a peer share.
+ *
+ * @param lane owns the state of the watches
+ * @param holders asks for reports
+ */
+record WatchContext(LocalPeer local, Lane lane, HolderQueries holders) {
+    long nanoTime() {
+        return local.executors().nanoTime();
+    }
+
+    Duration since(long nanos) {
+        return Duration.ofNanos(nanoTime() - nanos);
+    }
+}
