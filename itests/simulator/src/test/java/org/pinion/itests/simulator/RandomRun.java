@@ -127,7 +127,8 @@ final class RandomRun {
                 return run.steps;
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
-                        "seed " + seed + " (" + cluster.mode + "): " + e.getMessage() + "\n"
+                        "seed " + seed + " (" + cluster.mode + "): "
+                                + String.valueOf(e.getMessage()).strip().replaceAll("\\s+", " ") + "\n"
                                 + String.join("\n", run.steps),
                         e);
             }

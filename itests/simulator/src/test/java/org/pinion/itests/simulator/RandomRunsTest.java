@@ -25,12 +25,12 @@ class RandomRunsTest {
 
     @Test
     void everyAcknowledgedOwnerKeepsItsContentAndNothingElseRemains() {
-        LongStream.range(FIRST, END_OF_QUICK).forEach(RandomRun::run);
+        SeedRange.check(LongStream.range(FIRST, END_OF_QUICK));
     }
 
     @Test
     @Tag("slow")
     void theSameHoldsForTheRemainingSeeds() {
-        LongStream.range(END_OF_QUICK, END).parallel().forEach(RandomRun::run);
+        SeedRange.check(LongStream.range(END_OF_QUICK, END).parallel());
     }
 }
