@@ -49,6 +49,7 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
     private final Delivery delivery;
     private final Destinations destinations;
     private final RemoteLeases leases;
+    private final long beganNanos;
     private final List<NodeWithMeta> batch = new ArrayList<>();
     private final Set<Cid> roots = new HashSet<>();
     private @Nullable Cid last;
@@ -64,7 +65,8 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
         this.destinations = destinations;
         leases = destinations.leases(hasReferences ? BlockLeaseProtocol.RETAIN.timeout() : Duration.ofSeconds(3));
         isFinding = hasReferences;
-        keptAliveNanos = destinations.nanoTime();
+        beganNanos = destinations.nanoTime();
+        keptAliveNanos = beganNanos;
     }
 
     /** See {@link Delivery#allocations}. */
@@ -142,6 +144,7 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
     private void keepAlive() {
         long now = destinations.nanoTime();
         if (now - keptAliveNanos > KEEP_ALIVE_NANOS) {
+            BlockLeaseProtocol.checkAddAge(now - beganNanos);
             keptAliveNanos = now;
             delivery.keepAlive();
             var unused = leases.locate(delivery.receivers(), List.of());

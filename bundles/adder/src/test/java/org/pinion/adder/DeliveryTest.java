@@ -194,6 +194,22 @@ class DeliveryTest {
         assertThat(cluster.store(cluster.other).blocks).hasSize(49);
     }
 
+    @Test
+    void anAddThatRunsForMoreThanAWeekFailsWithoutAPin() {
+        cluster.store(cluster.other);
+        InputStream slow = new ByteArrayInputStream(Source.content("slow", 1 << 20)) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+                cluster.clockSkipNanos.set(TimeUnit.DAYS.toNanos(8));
+                return super.read(into, offset, length);
+            }
+        };
+
+        assertThatThrownBy(() -> cluster.adder.add(new Source().file("f", slow), new Params().get(), lines::add))
+                .hasMessageContaining("limit of 7 days");
+        assertThat(cluster.pins).isEmpty();
+    }
+
     /** Uploads until the holder has stalled, and then the rest. */
     private Cid addLocally(StallingPush push, InputStream rest) throws IOException {
         cluster.services.put(BlockPush.class, push);

@@ -14,7 +14,9 @@
 package org.pinion.client;
 
 import java.util.List;
+import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.gc.PeerGcStatus;
+import org.pinion.json.model.gc.PeerKeptBytes;
 import org.pinion.json.model.sizes.MetadataUsage;
 import org.pinion.json.model.sizes.PeerUsage;
 import org.pinion.json.model.sizes.TotalUsage;
@@ -47,5 +49,22 @@ public final class UsageCalls {
     /** The garbage collection of each peer's IPFS node. */
     public List<PeerGcStatus> gcStatus() {
         return calls.request("GET", "/gc/status").list(PeerGcStatus.class);
+    }
+
+    /** The unpinned content that each peer keeps, or with {@code local} the contacted one. Each peer has at least one row. */
+    public List<PeerKeptBytes> kept(boolean local) {
+        return calls.request("GET", "/kept").with("local", local).list(PeerKeptBytes.class);
+    }
+
+    /**
+     * Ends the leases of uploads at a peer's embedded node, so that garbage collection can remove their blocks.
+     *
+     * @param peer its name or ID
+     * @param force whether to include the adds that are running or whose pins are queued, which can lose their content
+     */
+    public CommandResult endLeases(String peer, boolean force) {
+        return calls.request("DELETE", "/gc/leases/{peer}", peer)
+                .with("force", force)
+                .one(CommandResult.class);
     }
 }

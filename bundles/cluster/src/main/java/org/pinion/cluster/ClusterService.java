@@ -33,6 +33,7 @@ import org.pinion.cluster.health.HealthModule;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.jobs.JobsModule;
 import org.pinion.cluster.joining.JoiningModule;
+import org.pinion.cluster.kept.KeptBytesEndpoint;
 import org.pinion.cluster.membership.MembershipModule;
 import org.pinion.cluster.overview.OverviewEndpoint;
 import org.pinion.cluster.pinning.PinningModule;
@@ -131,6 +132,7 @@ public final class ClusterService {
                 new OverviewEndpoint(peer, heartbeat.members(), health.underReplicatedPins(), jobs::of);
         services.add(EndpointProvider.class, overview);
         peer.parts().provide(FreeSpace.class, overview);
+        KeptBytesEndpoint.register(peer);
         backup.register(services);
         health.register(services);
 

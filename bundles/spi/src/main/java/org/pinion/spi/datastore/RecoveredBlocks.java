@@ -42,6 +42,9 @@ public interface RecoveredBlocks {
     /** Lets blocks be deleted like any other. */
     void release(List<byte[]> keys);
 
+    /** The number of bytes that {@link #discardSetAside} would give up. */
+    long setAsideBytes();
+
     /** Gives up the bytes that were set aside because no block could be identified in them, and returns their number. */
     long discardSetAside();
 }

@@ -18,6 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.DocumentField;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.toolkit.query.Query;
 
 /**
@@ -26,6 +28,9 @@ import org.pinion.toolkit.query.Query;
  * @spec bundles/adder/README.md "Leases"
  */
 public final class BlockLeaseProtocol {
+    /** How long an add may protect blocks without pinning them, however active it is. */
+    public static final Duration MAX_ADD_AGE = Duration.ofDays(7);
+
     /** Verifies blocks and adds the intact ones to a lease, which it renews. */
     public static final Query<Retain, Retained> RETAIN =
             new Query<>("blocks.retain", Retain.class, Retained.class, Duration.ofSeconds(30));
@@ -35,6 +40,16 @@ public final class BlockLeaseProtocol {
             new Query<>("blocks.end", End.class, Query.Empty.class, Duration.ofMinutes(2));
 
     private BlockLeaseProtocol() {}
+
+    /** Throws {@code TIMEOUT} if an add has run for longer than {@link #MAX_ADD_AGE}. */
+    public static void checkAddAge(long ageNanos) {
+        if (ageNanos > MAX_ADD_AGE.toNanos()) {
+            throw new ClusterException(
+                    ErrorCode.TIMEOUT,
+                    "the add has reached the limit of " + MAX_ADD_AGE.toDays()
+                            + " days; run it again to resume it, or add the content in parts");
+        }
+    }
 
     /**
      * The name and the limits of a lease.

@@ -53,6 +53,7 @@ import org.pinion.cluster.health.SimulatedHealth;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.jobs.JobsModule;
 import org.pinion.cluster.joining.JoiningModule;
+import org.pinion.cluster.kept.KeptBytesEndpoint;
 import org.pinion.cluster.membership.MembershipModule;
 import org.pinion.cluster.overview.OverviewEndpoint;
 import org.pinion.cluster.pinning.PinningModule;
@@ -247,6 +248,7 @@ public final class SimulatedProcess {
         new StoredPinsService(local).register(registered);
         JobsModule jobs = new JobsModule(local, heartbeat);
         jobs.register(registered);
+        KeptBytesEndpoint.register(local);
         new MembershipModule(local, heartbeat, writer, pinning::recoverSoon, peer::kill)
                 .register(registered, () -> true);
         if (peer.cluster.checksHealth) {

@@ -280,6 +280,14 @@ class CtlTest {
     }
 
     @Test
+    void aCollectionAtAPeerThatCannotListKeptContentSucceedsAndSaysSo() {
+        Run run = ctl("ipfs", "gc");
+
+        assertThat(run.code).isZero();
+        assertThat(run.err).contains("may keep unpinned content", "IPFS Cluster");
+    }
+
+    @Test
     void exitsWithOneWhenNobodyAnswers() {
         Run run = run("--host", "/unix" + folder + "/none.sock", "id");
         assertThat(run.code).isEqualTo(1);

@@ -125,7 +125,8 @@ final class HealthCommands {
                         "Runs garbage collection on the IPFS nodes",
                         """
                         Removes unpinned blocks from the IPFS nodes of all peers, or of the contacted peer with \
-                        --local, and prints what was removed.
+                        --local, and prints what was removed. It first empties the trash. Standard error then shows the \
+                        unpinned content that each peer has kept, as "ipfs kept" lists it.
                         """,
                         List.of(Example.of("{} --local", "runs garbage collection on the contacted peer's IPFS node")),
                         List.of(Option.flag("run on the contacted peer only", "local")),
@@ -215,5 +216,8 @@ final class HealthCommands {
     private static void collect(CommandRun call) {
         List<RepoGc> results = call.health().collectGarbage(call.flag("local"));
         call.print(call.encoding().isJson() ? call.json().collected(results) : TextRenderer.collected(results));
+        if (call instanceof ClientRun run) {
+            KeptBytesNotes.print(run, call.flag("local"));
+        }
     }
 }

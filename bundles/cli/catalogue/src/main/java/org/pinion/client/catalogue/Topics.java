@@ -52,7 +52,7 @@ public final class Topics {
             entry("disks", "Manages the disks of one peer"),
             entry("failures", "Handles the pins that have failed"),
             entry("follows", "Keeps the content of an IPNS name or DNSLink pinned"),
-            entry("gc", "Watches garbage collection"),
+            entry("gc", "Watches garbage collection, and ends the leases of uploads"),
             entry("guards", "Manages the checks that can refuse pins and reads"),
             entry("health", "Shows the health of the cluster"),
             entry("import", "Takes over the pins of a Kubo node or a pinning service"),

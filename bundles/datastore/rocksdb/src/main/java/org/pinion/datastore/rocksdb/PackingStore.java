@@ -78,7 +78,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, R
         this.claim = claim;
         catalog = new SegmentCatalog(rows);
         disks = new DiskSet(catalog, settings.disks(), io.dataDisks());
-        files = new BlockFiles(catalog, disks, new RecoveredRows(catalog, this::discardSetAside));
+        files = new BlockFiles(catalog, disks, new RecoveredRows(catalog, this::setAsideBytes, this::discardSetAside));
         writer = new SegmentWriter(files, io.flusher());
         writes = new BlockWrites(files, writer, leavingRows);
         CrashRecovery.run(files);
@@ -166,6 +166,10 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, R
     @Override
     public RecoveredBlocks recovered() {
         return files.recovered();
+    }
+
+    private long setAsideBytes() {
+        return files.usage().setAsideBytes();
     }
 
     private long discardSetAside() {

@@ -44,12 +44,14 @@ final class RecoveredRows implements RecoveredBlocks {
     private static final byte[] KEYS_END = PackRows.ascii("store/recovered0");
 
     private final SegmentCatalog catalog;
+    private final LongSupplier setAside;
     private final LongSupplier discarding;
     private volatile long count;
 
-    /** {@code discarding} does {@link #discardSetAside}. */
-    RecoveredRows(SegmentCatalog catalog, LongSupplier discarding) {
+    /** {@code setAside} does {@link #setAsideBytes}, and {@code discarding} {@link #discardSetAside}. */
+    RecoveredRows(SegmentCatalog catalog, LongSupplier setAside, LongSupplier discarding) {
         this.catalog = catalog;
+        this.setAside = setAside;
         this.discarding = discarding;
         long stored = PackRows.numberAt(catalog.rows(), COUNT, -1);
         count = stored < 0 ? count(catalog.rows()) : stored;
@@ -132,6 +134,11 @@ final class RecoveredRows implements RecoveredBlocks {
         edit.batch().put(Space.META, COUNT, PackRows.number(newCount));
         edit.commit(Durability.LATER);
         count = newCount;
+    }
+
+    @Override
+    public long setAsideBytes() {
+        return setAside.getAsLong();
     }
 
     @Override

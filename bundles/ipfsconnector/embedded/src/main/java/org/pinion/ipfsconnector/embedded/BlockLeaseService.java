@@ -14,13 +14,12 @@
 package org.pinion.ipfsconnector.embedded;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.pinion.ipfsconnector.embedded.gc.LeaseRelease;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
+import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.Lane;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guards;
@@ -28,27 +27,32 @@ import org.pinion.toolkit.internal.BlockLeaseProtocol;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retain;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retained;
 import org.pinion.toolkit.internal.ContentRecipients;
+import org.pinion.toolkit.job.Job;
+import org.pinion.toolkit.job.JobScope;
+import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
-/** Answers {@link BlockLeaseProtocol}, and expires leases while there are any. Thread-safe. */
+/** Answers {@link BlockLeaseProtocol}, and ends leases when they expire or an operator asks. Thread-safe. */
 final class BlockLeaseService implements AutoCloseable {
-    private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(5);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
 
     private final CurrentRepo repos;
     private final Guards guards;
     private final Part<ContentRecipients> recipients;
-    private final Lane timer;
-    private final Workers workers;
-    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final Job expiry;
 
     BlockLeaseService(CurrentRepo repos, Guards guards, Parts parts, Executors executors) {
         this.repos = repos;
         this.guards = guards;
         recipients = parts.of(ContentRecipients.class);
-        timer = executors.lane("ipfsconnector.embedded.leases", 1);
-        workers = executors.workers("ipfsconnector.embedded.lease-expiry", 1, 1);
+        expiry =
+                Job.define("ipfs.leases", JobScope.EVERY_PEER, parts, executors).build(run -> expire());
+        expiry.wakeAfter(EXPIRY_INTERVAL);
+        LeaseRelease release = new LeaseRelease(parts);
         Queries queries = new Queries(parts);
+        queries.answer(
+                LeaseRelease.QUERY, (caller, request) -> release.run(repos.get().blocks(), request));
         queries.answer(BlockLeaseProtocol.RETAIN, this::retain);
         queries.answer(BlockLeaseProtocol.END, (caller, request) -> {
             repos.get().blocks().leases().end(request);
@@ -59,32 +63,23 @@ final class BlockLeaseService implements AutoCloseable {
     private Retained retain(PeerId caller, Retain request) {
         boolean allowed = recipients.get().contains(caller);
         Denylist denylist = guards.denylist();
-        try {
-            return repos.get()
-                    .blocks()
-                    .leases()
-                    .retain(request.lease(), request.blocks(), cid -> !allowed || denylist.blocks(cid));
-        } finally {
-            scheduleExpiry();
-        }
+        return repos.get()
+                .blocks()
+                .leases()
+                .retain(request.lease(), request.blocks(), cid -> !allowed || denylist.blocks(cid));
     }
 
-    private void scheduleExpiry() {
-        if (!isScheduled.getAndSet(true)) {
-            timer.schedule(EXPIRY_INTERVAL, () -> workers.execute(this::expire));
+    private Next expire() {
+        NodeRepo repo = repos.now();
+        if (repo != null) {
+            repo.blocks().leases().expire();
+            repo.blocks().pendingPins().saveAges();
         }
-    }
-
-    private void expire() {
-        isScheduled.set(false);
-        if (repos.get().blocks().leases().expire()) {
-            scheduleExpiry();
-        }
+        return Next.after(EXPIRY_INTERVAL);
     }
 
     @Override
     public void close() {
-        timer.close();
-        workers.close();
+        expiry.close();
     }
 }

@@ -34,6 +34,7 @@ import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.blockstore.StorageLimit;
 import org.pinion.ipfsconnector.embedded.disks.NodeStorage;
+import org.pinion.ipfsconnector.embedded.gc.KeptBlocksSource;
 import org.pinion.ipfsconnector.embedded.gc.NodeGc;
 import org.pinion.ipfsconnector.embedded.network.BrowserAccess;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
@@ -63,6 +64,7 @@ import org.pinion.spi.IpfsId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.capacity.KeptBytesSource;
 import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.SectionValues;
@@ -241,6 +243,7 @@ public final class EmbeddedIpfs
                 executors);
         isOpen = true;
         leases = new BlockLeaseService(repos, guards, parts, executors);
+        parts.provide(KeptBytesSource.class, new KeptBlocksSource(repos::get, executors));
         parts.provide(NodePinIndex.class, index);
         localPins = parts.provide(LocalPins.class, local);
         retrieval = parts.provide(

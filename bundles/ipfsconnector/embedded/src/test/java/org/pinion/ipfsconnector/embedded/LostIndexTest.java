@@ -28,6 +28,8 @@ import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipld.dag.Block;
 import org.pinion.itests.testkit.Await;
+import org.pinion.spi.capacity.KeptBytes;
+import org.pinion.spi.capacity.KeptBytesSource;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.RecoveredBlocks;
 
@@ -66,9 +68,18 @@ class LostIndexTest {
                     Duration.ofSeconds(60),
                     () -> recovered.count() == unwanted.size() ? "" : "kept: " + recovered.count(),
                     () -> "");
+            KeptBytesSource source = node.services.part(KeptBytesSource.class).get();
+            long bytes =
+                    unwanted.stream().mapToLong(block -> block.data().length).sum();
+            assertThat(source.kept())
+                    .filteredOn(kept -> kept.command().contains("disks release"))
+                    .extracting(KeptBytes::amount)
+                    .containsExactly(new KeptBytes.Amount(unwanted.size(), "block", bytes, false));
             assertThat(node.ipfs.releaseRecovered()).startsWith("Released " + unwanted.size() + " blocks.");
 
+            assertThat(source.kept()).extracting(KeptBytes::kind).containsExactly("garbage");
             assertThat(node.collect()).hasSameSizeAs(unwanted);
+            assertThat(source.kept()).isEmpty();
             assertThat(node.ipfs.count()).isEqualTo(wanted.size());
             assertThat(wanted).allMatch(block -> Arrays.equals(node.ipfs.get(block.cid()), block.data()));
         }

@@ -13,7 +13,7 @@
  */
 /** The responses of the routes for garbage collection. */
 @Export
-@Version("1.0.1")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.json.model.gc;
 

@@ -24,6 +24,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.capacity.KeptBytesSource;
 import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -64,6 +65,7 @@ public final class TrashComponent {
         read(section);
         parts.provide(UnpinRetention.class, trash);
         parts.provide(ReclaimableContent.class, releases);
+        parts.provide(KeptBytesSource.class, new TrashedBytesSource(executors, parts, trash, copies));
         parts.provide(ProblemSource.class, jobs);
         parts.provide(FigureSource.class, this::figures);
         parts.provide(EndpointProvider.class, endpoints);

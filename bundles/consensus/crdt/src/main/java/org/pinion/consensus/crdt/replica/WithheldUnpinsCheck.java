@@ -49,6 +49,7 @@ public final class WithheldUnpinsCheck {
                         ? null
                         : "this peer keeps the content that was unpinned at other peers until it has heard from "
                                 + ReportTexts.firstOf(awaited, MAX_NAMED)
-                                + " which peers were removed; start such a member, or run \"ipfs-cluster-ctl peers rm\" if it is gone for good");
+                                + " which peers were removed; start such a member, or, if it stays offline, run \"ipfs-cluster-ctl peers drain "
+                                + (awaited.size() == 1 ? awaited.get(0) : "PEER") + "\", which keeps it a member");
     }
 }

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.toolkit.internal.BlockLeaseProtocol;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.End;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retained;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Stored;
@@ -39,6 +41,9 @@ import org.pinion.toolkit.internal.BlockLeaseProtocol.Terms;
 public final class BlockLeases {
     static final int MAX_PER_OWNER = 8;
     static final Duration MAX_IDLE = Duration.ofHours(1);
+
+    /** The add takes the blocks that its client has looked up into a lease of its own, so it outlives this limit. */
+    private static final Duration MAX_LOOKUP_AGE = Duration.ofDays(1);
 
     private static final int MAX_LEASES = 256;
     private static final int MAX_IN_MEMORY = 256;
@@ -59,12 +64,18 @@ public final class BlockLeases {
         final long instance = UUID.randomUUID().getLeastSignificantBits();
         final String owner;
         final HeldBlocks held;
+        final long deadlineNanos;
         long bytes;
         long usedNanos;
 
-        Lease(String owner, HeldBlocks held) {
+        Lease(String owner, HeldBlocks held, long nowNanos) {
             this.owner = owner;
             this.held = held;
+            deadlineNanos = nowNanos + (owner.isEmpty() ? BlockLeaseProtocol.MAX_ADD_AGE : MAX_LOOKUP_AGE).toNanos();
+        }
+
+        long leftNanos(long now) {
+            return Math.min(usedNanos + MAX_IDLE.toNanos() - now, deadlineNanos - now);
         }
     }
 
@@ -85,8 +96,9 @@ public final class BlockLeases {
         long instance = renew(terms);
         for (Cid cid : blocks) {
             Stored stored = isBlocked.test(cid) ? Stored.ABSENT : find(terms, cid);
-            results.add(stored);
             instance = instance == 0 ? renew(terms) : instance;
+            // Without an instance, the add would not notice that the lease was ended just now.
+            results.add(instance == 0 && !terms.id().isEmpty() ? Stored.ABSENT : stored);
             dataBytes += stored.data() == null ? 0 : stored.bytes();
             if (dataBytes > MAX_NODE_BYTES || nanoTime.getAsLong() - began > RESPONSE_NANOS) {
                 break;
@@ -120,7 +132,7 @@ public final class BlockLeases {
             if (leases.size() >= MAX_LEASES) {
                 return false;
             }
-            lease = new Lease(terms.owner(), store.holds().open());
+            lease = new Lease(terms.owner(), store.holds().open(), nanoTime.getAsLong());
             leases.put(key(terms), lease);
         }
         lease.usedNanos = nanoTime.getAsLong();
@@ -188,13 +200,30 @@ public final class BlockLeases {
         }
     }
 
-    /** Ends the leases that have been idle for too long, and returns whether others remain. */
+    /** Ends the leases that are too old or have been idle for too long, and returns whether others remain. */
     public synchronized boolean expire() {
         for (Lease lease : List.copyOf(leases.values())) {
-            if (nanoTime.getAsLong() - lease.usedNanos > MAX_IDLE.toNanos()) {
+            if (lease.leftNanos(nanoTime.getAsLong()) < 0) {
                 release(lease);
             }
         }
         return !leases.isEmpty();
+    }
+
+    /** Ends all leases, and returns their number. An add that relies on one fails at its commit. */
+    public synchronized int endAll() {
+        int count = leases.size();
+        List.copyOf(leases.values()).forEach(this::release);
+        return count;
+    }
+
+    /** Passes the size of each lease in bytes to a visitor, and returns the time until the last one expires unless it is used. */
+    public synchronized Duration measure(LongConsumer visitor) {
+        long now = nanoTime.getAsLong();
+        leases.values().forEach(lease -> visitor.accept(lease.bytes));
+        return Duration.ofNanos(leases.values().stream()
+                .mapToLong(lease -> lease.leftNanos(now))
+                .max()
+                .orElse(0));
     }
 }

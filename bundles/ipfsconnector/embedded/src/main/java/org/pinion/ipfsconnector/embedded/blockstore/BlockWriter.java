@@ -66,6 +66,7 @@ public final class BlockWriter {
                 group.add(block);
                 bytes += block.data().length;
                 if (bytes >= GROUP_BYTES || group.size() >= GROUP_BLOCKS) {
+                    store.pendingPins().checkStream(begun);
                     total += bytes;
                     put(group, store, held, total);
                     group.clear();
@@ -81,6 +82,7 @@ public final class BlockWriter {
             }
             put(group, store, held, total);
             if (!stop.getAsBoolean()) {
+                store.pendingPins().checkStream(begun);
                 // before the sync: the hold must survive every crash that the acknowledged blocks survive
                 store.pendingPins().hold(held);
             }

@@ -14,14 +14,20 @@
 package org.pinion.ipfsconnector.embedded.blockstore;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -30,6 +36,7 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.internal.BlockLeaseProtocol;
 
 /**
  * Protects the blocks of completed adds from garbage collection until their pin arrives through the cluster, for at
@@ -38,7 +45,8 @@ import org.pinion.spi.flow.Cursor;
  * releases the blocks of its own and earlier adds, but not those that it shares with a later add.
  *
  * <p>A large add arrives as consecutive streams and is pinned after the last, which may take more than an hour. The
- * holds of adds that ended shortly before a stream began therefore last until that stream ends. Thread-safe.
+ * holds of adds that ended shortly before a stream began therefore last until that stream ends. Neither streams nor restarts
+ * extend a hold beyond eight days of uptime. Thread-safe.
  */
 public final class PendingPinHolds {
     private static final long MAX_HOLD_NANOS = 3_600_000_000_000L;
@@ -47,6 +55,13 @@ public final class PendingPinHolds {
 
     /** The longest pause between two streams of one add, during which the adder waits for slow peers. */
     private static final long NEXT_STREAM_NANOS = 300_000_000_000L;
+
+    /** Longer than any stream, so that the hold of an add's beginning lasts until its pin. */
+    private static final long MAX_AGE_NANOS =
+            BlockLeaseProtocol.MAX_ADD_AGE.plusDays(1).toNanos();
+
+    /** An add that has been silent for so long does not continue. */
+    public static final Duration QUIET = Duration.ofNanos(GROUP_NANOS + NEXT_STREAM_NANOS);
 
     private static final long NONE = Long.MIN_VALUE;
     private static final long NUMBERS_PER_BOUND = 1 << 20;
@@ -62,9 +77,10 @@ public final class PendingPinHolds {
     private long lastAdd;
     private long storedBound;
     private long expiredUpTo;
+    private long savedExpiredUpTo;
 
-    /** A group of adds: the highest add number, when the first of them ended, and when they expire. */
-    private record AddGroup(long upTo, long endedNanos, long untilNanos) {}
+    /** A group of adds: the highest add number, when the first of them ended, when they expire, and the limit of renewals. */
+    private record AddGroup(long upTo, long endedNanos, long untilNanos, long deadlineNanos) {}
 
     /** The lock serializes a pin's release of a block and an add's retention of it. */
     PendingPinHolds(Datastore datastore, LongSupplier nanoTime, Lock lock, GarbageLedger garbage) {
@@ -72,10 +88,30 @@ public final class PendingPinHolds {
         this.nanoTime = nanoTime;
         this.lock = lock;
         this.garbage = garbage;
-        lastAdd = highestNumber();
+        for (ByteBuffer ages = savedAges(); ages.remaining() >= 2 * Long.BYTES; ) {
+            lastAdd = ages.getLong();
+            adds.add(newGroup(lastAdd, ages.getLong()));
+        }
+        long highest = highestNumber();
+        // A new add joins the last group, which therefore must not be an old one.
+        lastAdd = Math.max(lastAdd, highest);
         if (lastAdd > 0) {
-            long now = nanoTime.getAsLong();
-            adds.add(new AddGroup(lastAdd, now, now + MAX_HOLD_NANOS));
+            adds.add(newGroup(lastAdd, 0));
+        }
+    }
+
+    private AddGroup newGroup(long upTo, long ageNanos) {
+        long now = nanoTime.getAsLong();
+        return new AddGroup(upTo, now, now + MAX_HOLD_NANOS, now + MAX_AGE_NANOS - ageNanos);
+    }
+
+    /** Without readable ages, all holds count as new. */
+    private ByteBuffer savedAges() {
+        try {
+            return ByteBuffer.wrap(
+                    Objects.requireNonNullElse(datastore.get(Space.NODE, NodeRows.ADD_AGES), NodeRows.NOTHING));
+        } catch (CorruptDataException corrupt) {
+            return ByteBuffer.allocate(0);
         }
     }
 
@@ -115,6 +151,15 @@ public final class PendingPinHolds {
         }
     }
 
+    /** Throws if the earlier streams of this one's add may have lost their holds. */
+    void checkStream(long begun) {
+        BlockLeaseProtocol.checkAddAge(nanoTime.getAsLong() - begun);
+        if (!locked(() -> running.contains(begun))) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "an operator has ended the leases of this node; add the content again");
+        }
+    }
+
     /** Registers the end of a stream. A complete stream restarts the hour of the adds that it may continue. */
     void streamEnded(long begun, boolean complete) {
         lock.lock();
@@ -122,8 +167,9 @@ public final class PendingPinHolds {
             running.remove(Long.valueOf(begun));
             if (complete) {
                 long until = nanoTime.getAsLong() + MAX_HOLD_NANOS;
-                adds.replaceAll(
-                        some -> mayContinue(some, begun) ? new AddGroup(some.upTo(), some.endedNanos(), until) : some);
+                adds.replaceAll(some -> mayContinue(some, begun)
+                        ? new AddGroup(some.upTo(), some.endedNanos(), until, some.deadlineNanos())
+                        : some);
             }
         } finally {
             lock.unlock();
@@ -133,7 +179,7 @@ public final class PendingPinHolds {
     /** Whether a stream may continue one of these adds. */
     private static boolean mayContinue(AddGroup some, long begun) {
         long pause = begun - some.endedNanos();
-        return pause >= 0 && pause <= GROUP_NANOS + NEXT_STREAM_NANOS;
+        return pause >= 0 && pause <= QUIET.toNanos();
     }
 
     /** Holds the blocks of an add, after which the caller may release its own hold. */
@@ -153,9 +199,11 @@ public final class PendingPinHolds {
             long now = nanoTime.getAsLong();
             AddGroup newest = adds.isEmpty() ? null : adds.get(adds.size() - 1);
             if (newest != null && now - newest.endedNanos() < GROUP_NANOS) {
-                adds.set(adds.size() - 1, new AddGroup(++lastAdd, newest.endedNanos(), newest.untilNanos()));
+                adds.set(
+                        adds.size() - 1,
+                        new AddGroup(++lastAdd, newest.endedNanos(), newest.untilNanos(), newest.deadlineNanos()));
             } else {
-                adds.add(new AddGroup(++lastAdd, now, now + MAX_HOLD_NANOS));
+                adds.add(newGroup(++lastAdd, 0));
             }
             return lastAdd;
         } finally {
@@ -221,7 +269,31 @@ public final class PendingPinHolds {
     }
 
     private boolean isExpired(AddGroup some, long now) {
-        return now - some.untilNanos() > 0 && running.stream().noneMatch(begun -> mayContinue(some, begun));
+        return now - some.deadlineNanos() >= 0 || (now - some.untilNanos() > 0 && !isContinued(some));
+    }
+
+    private boolean isContinued(AddGroup some) {
+        return running.stream().anyMatch(begun -> mayContinue(some, begun));
+    }
+
+    /** Ends the oldest groups while they have expired or meet a condition, and returns the highest number that has ended. */
+    private long endGroups(Predicate<AddGroup> condition) {
+        return locked(() -> {
+            long now = nanoTime.getAsLong();
+            while (!adds.isEmpty() && (isExpired(adds.get(0), now) || condition.test(adds.get(0)))) {
+                expiredUpTo = adds.remove(0).upTo();
+            }
+            return expiredUpTo;
+        });
+    }
+
+    private <T> T locked(Supplier<T> task) {
+        lock.lock();
+        try {
+            return task.get();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Removes the rows of adds whose pins did not arrive in time, and returns whether other rows remain. */
@@ -236,21 +308,69 @@ public final class PendingPinHolds {
     }
 
     private boolean removeIfExpired(Row row) {
+        long ended = endGroups(some -> false);
+        if (ByteBuffer.wrap(row.value()).getLong() > ended) {
+            return false;
+        }
+        Multihash hash = NodeRows.hashOf(row.key());
+        release(List.of(Cid.v1(Cid.RAW, hash)), ended);
+        garbage.mayHaveGrown();
+        return true;
+    }
+
+    /** Stores the ages of the holds, so that a restart neither resets them nor revives those that have expired. */
+    public void saveAges() {
         lock.lock();
         try {
+            long ended = endGroups(some -> false);
+            if (adds.isEmpty() && ended == savedExpiredUpTo) {
+                return;
+            }
             long now = nanoTime.getAsLong();
-            while (!adds.isEmpty() && isExpired(adds.get(0), now)) {
-                expiredUpTo = adds.remove(0).upTo();
-            }
-            if (ByteBuffer.wrap(row.value()).getLong() > expiredUpTo) {
-                return false;
-            }
+            ByteBuffer ages = ByteBuffer.allocate((1 + adds.size()) * 2 * Long.BYTES)
+                    .putLong(ended)
+                    .putLong(MAX_AGE_NANOS);
+            adds.forEach(some -> ages.putLong(some.upTo()).putLong(MAX_AGE_NANOS - (some.deadlineNanos() - now)));
+            datastore.write(
+                    new WriteBatch(Purpose.MAKING_ROOM).put(Space.NODE, NodeRows.ADD_AGES, ages.array()),
+                    Durability.LATER);
+            savedExpiredUpTo = ended;
         } finally {
             lock.unlock();
         }
-        Multihash hash = NodeRows.hashOf(row.key());
-        release(List.of(Cid.v1(Cid.RAW, hash)), expiredUpTo);
-        garbage.mayHaveGrown();
-        return true;
+    }
+
+    /** Ends the holds of the adds that have been {@link #QUIET}, and returns whether others remain. */
+    public boolean endQuiet() {
+        long latestUntil = nanoTime.getAsLong() - QUIET.toNanos() + MAX_HOLD_NANOS;
+        endGroups(some -> some.untilNanos() - latestUntil < 0 && !isContinued(some));
+        return expire();
+    }
+
+    /** Ends all holds, and fails the running streams at their next batch. */
+    public void endAll() {
+        locked(() -> {
+            running.clear();
+            return endGroups(some -> true);
+        });
+        expire();
+    }
+
+    /** The number of streams that are being stored. */
+    public int runningStreams() {
+        return locked(running::size);
+    }
+
+    /** The blocks that have a row, which an expired hold has until the next collection. */
+    public Cursor<Multihash> blocks() {
+        return rows().map(row -> NodeRows.hashOf(row.key()));
+    }
+
+    /** The time until the last hold expires, unless it is renewed. */
+    public Duration remaining() {
+        long now = nanoTime.getAsLong();
+        return Duration.ofNanos(locked(() -> adds.stream()
+                .mapToLong(some -> Math.min(some.untilNanos() - now, some.deadlineNanos() - now))
+                .reduce(0, Math::max)));
     }
 }

@@ -38,6 +38,7 @@ import org.pinion.ipld.multiformats.Varint;
  * x &lt;CID&gt;          =                            a pin with a corrupt or missing block
  * m ...                                         the index of the pins; see NodeIndexRows
  * m a              = 8 bytes                    no row a has a higher number
+ * m a g            = (number age)*              8 bytes each: the rows a up to that number are so many ns of uptime old
  * n &lt;place&gt;        = 0 multihash                a new key to provide; place: its SHA-256, the DHT key
  * r &lt;place&gt;        = 0 multihash                a key to reprovide in this round
  * t                = seconds paced strategy     when the round began, 8 bytes; 1 byte; text
@@ -60,6 +61,7 @@ public final class NodeRows {
     public static final byte[] STAT = {'s'};
     public static final byte[] ROUND = {'t'};
     public static final byte[] ADD_BOUND = {INDEX, 'a'};
+    public static final byte[] ADD_AGES = {INDEX, 'a', 'g'};
     public static final byte[] NOTHING = {};
 
     /** Hashing a smaller block costs no more than reading its checksum would. */

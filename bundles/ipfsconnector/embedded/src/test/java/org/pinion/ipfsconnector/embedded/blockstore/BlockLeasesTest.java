@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipfsconnector.embedded.MemoryStore;
 import org.pinion.ipfsconnector.embedded.TestStores;
 import org.pinion.ipld.dag.Block;
@@ -129,5 +131,24 @@ class BlockLeasesTest {
                 .extracting(Stored::bytes)
                 .containsExactly(10, 10, -1);
         assertThat(collect()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ada, 24", "'', 168"})
+    void aLeaseEndsAtItsMaximumAgeHoweverOftenItIsRenewed(String owner, int hours) {
+        Terms terms = new Terms("1", owner, Long.MAX_VALUE);
+        Cid root = garbage(1);
+        long instance = retain(terms, root).instance();
+        for (int hour = 0; hour < hours; hour++) {
+            executors.advance(Duration.ofHours(1));
+            retain(terms, root);
+            assertThat(leases.expire()).isTrue();
+        }
+
+        executors.advance(Duration.ofSeconds(1));
+        assertThat(leases.expire()).isFalse();
+        assertThat(collect()).isOne();
+        assertThatThrownBy(() -> leases.end(new End(terms, instance, List.of(root))))
+                .hasMessageContaining("expired");
     }
 }

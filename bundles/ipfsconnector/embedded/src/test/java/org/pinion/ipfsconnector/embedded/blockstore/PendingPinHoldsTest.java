@@ -14,9 +14,11 @@
 package org.pinion.ipfsconnector.embedded.blockstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,12 +26,20 @@ import org.pinion.ipfsconnector.embedded.FaultyStore;
 import org.pinion.ipfsconnector.embedded.MemoryStore;
 import org.pinion.ipfsconnector.embedded.TestNode;
 import org.pinion.ipfsconnector.embedded.TestStores;
+import org.pinion.ipfsconnector.embedded.gc.LeaseRelease;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.itests.testkit.fakes.Stubs;
+import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinInfo;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.PinTracker;
 
 /** What was added waits for its pin, however long the upload takes. */
 class PendingPinHoldsTest {
@@ -138,5 +148,107 @@ class PendingPinHoldsTest {
 
         executors.advance(Duration.ofSeconds(1));
         assertThat(restarted.expire()).isFalse();
+    }
+
+    @Test
+    void aRestartDoesNotReviveAHoldThatHasExpired() throws Exception {
+        Cid old = add(blocks, 1);
+        executors.advance(AN_HOUR);
+        Cid recent = add(blocks, 2);
+        blocks.pendingPins().saveAges();
+
+        Blockstore restarted = TestStores.blocks(store, executors::nanoTime);
+        Cid later = add(restarted, 3);
+        TestStores.collect(restarted, MarkFilter.MAX_BITS);
+
+        assertThat(List.of(old, recent, later)).filteredOn(restarted::contains).containsExactly(recent, later);
+    }
+
+    @Test
+    void restartsRenewAHoldOnlyForEightDaysOfUptime() throws Exception {
+        add(blocks, 1);
+        int hours = 0;
+        for (Blockstore run = blocks; run.pendingPins().expire() && hours < 1000; hours++) {
+            executors.advance(Duration.ofHours(1));
+            run.pendingPins().saveAges();
+            executors.advance(Duration.ofDays(30));
+            run = TestStores.blocks(store, executors::nanoTime);
+        }
+
+        assertThat(hours).isEqualTo(8 * 24);
+    }
+
+    @Test
+    void aStreamThatNeverEndsDoesNotKeepEarlierAddsForEver() throws Exception {
+        add(blocks, 1);
+        blocks.pendingPins().streamStarted();
+        executors.advance(Duration.ofDays(7).plus(AN_HOUR));
+        assertThat(collect()).isZero();
+
+        executors.advance(Duration.ofDays(1));
+        assertThat(collect()).isPositive();
+    }
+
+    @Test
+    void aStreamThatOutlastsTheHoldsIsNotAcknowledged() throws Exception {
+        Cursor<Block> slow = Cursor.of(TestNode.deepFile(1, 500)).map(block -> {
+            executors.advance(Duration.ofDays(8));
+            return block;
+        });
+
+        assertThatThrownBy(() -> BlockWriter.write(slow, blocks, () -> false)).hasMessageContaining("7 days");
+    }
+
+    private String endLeases(boolean force, Cid... queued) {
+        TestServices services = new TestServices();
+        services.put(
+                PinTracker.class,
+                Stubs.stub(
+                        PinTracker.class,
+                        Map.of(
+                                "statusAll",
+                                filter -> Cursor.of(List.of(queued))
+                                        .map(cid -> PinInfo.of(
+                                                Pin.of(cid, PinOptions.builder().build()), null, null)))));
+        return new LeaseRelease(new Parts(services.context()))
+                .run(blocks, new LeaseRelease.Request(force))
+                .message();
+    }
+
+    @Test
+    void anOperatorEndsTheHoldsOfAddsWhosePinsCannotFollow() throws Exception {
+        Cid abandoned = add(blocks, 1);
+        executors.advance(Duration.ofMinutes(7));
+        Cid continued = add(blocks, 2);
+        long stream = blocks.pendingPins().streamStarted();
+        executors.advance(Duration.ofMinutes(7));
+
+        assertThat(endLeases(false, abandoned)).contains("Still kept", abandoned.toString());
+        assertThat(collect()).isZero();
+        assertThat(endLeases(false)).contains("Still kept");
+        blocks.pendingPins().streamEnded(stream, true);
+        assertThat(endLeases(false)).contains("Still kept");
+        collect();
+        assertThat(List.of(abandoned, continued)).filteredOn(blocks::contains).containsExactly(continued);
+
+        executors.advance(Duration.ofMinutes(7));
+        assertThat(endLeases(false)).doesNotContain("Still kept");
+        collect();
+        assertThat(blocks.count()).isZero();
+    }
+
+    @Test
+    void anAddWhoseBeginningWasGivenUpIsNotAcknowledged() throws Exception {
+        add(blocks, 1);
+        Cursor<Block> rest = Cursor.of(TestNode.deepFile(2, 500)).map(block -> {
+            endLeases(true);
+            return block;
+        });
+
+        assertThatThrownBy(() -> BlockWriter.write(rest, blocks, () -> false))
+                .hasMessageContaining("add the content again");
+        Cid later = add(blocks, 3);
+        assertThat(collect()).isPositive();
+        assertThat(blocks.contains(later)).isTrue();
     }
 }
