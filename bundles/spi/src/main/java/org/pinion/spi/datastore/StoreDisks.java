@@ -40,6 +40,14 @@ public interface StoreDisks {
      */
     void forget(Path folder);
 
+    /**
+     * Whether the folder of one of the {@link #disks} is on the index disk, and has blocks only while no other disk has room for them.
+     * A capacity in its {@link DiskSetting} makes it a disk like the others. Never blocks.
+     */
+    default boolean isOverflow(Path folder) {
+        return false;
+    }
+
     /** What a disk is used for. */
     enum State {
         /** It takes new blocks. */

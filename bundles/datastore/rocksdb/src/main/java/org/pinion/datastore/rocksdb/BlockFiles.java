@@ -312,6 +312,11 @@ final class BlockFiles implements StoreDisks {
     }
 
     @Override
+    public boolean isOverflow(Path folder) {
+        return folder.equals(disks.home().folder()) && disks.isOverflow(disks.home());
+    }
+
+    @Override
     public void forget(Path folder) {
         disks.forget(folder);
     }

@@ -35,7 +35,7 @@ final class BlockMover {
     /** The most blocks that a caller should pass at once, because writers wait while the rows are switched. */
     static final int MAX_BLOCKS = 4096;
 
-    private static final long MAX_STEP_BYTES = 16L << 20;
+    static final long MAX_STEP_BYTES = 16L << 20;
     private static final long MIN_STEP_BYTES = 256L << 10;
 
     private final BlockFiles files;

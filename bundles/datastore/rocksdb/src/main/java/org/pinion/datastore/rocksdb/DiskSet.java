@@ -148,6 +148,17 @@ final class DiskSet {
         return disk.fileSystem().equals(indexFileSystem);
     }
 
+    /**
+     * Whether a disk is the index disk, and has blocks only while no data disk has room for them. The first {@code disks add} lists the
+     * store's folder without being asked to, so only a capacity or another spelling shows that the operator has chosen it for content.
+     */
+    boolean isOverflow(BlockDisk disk) {
+        return disk.isHome()
+                && usesDataDisks
+                && isBesideIndex(disk)
+                && new DiskSetting(store, 0, false).equals(settings.get(store));
+    }
+
     boolean needsProbes() {
         return disks.size() > 1 || !rejected.isEmpty();
     }

@@ -147,15 +147,44 @@ final class DiskUsage {
         return others == 0 ? 0 : Math.min(disk.fileSystemBytes() / 16, Math.max(MIN_HEADROOM_BYTES, others / 100));
     }
 
-    /** The IDs of the disks whose segments should move because the index needs their space, and another disk has room. */
+    /** The IDs of the disks whose segments should move to another disk that has room: the overflow, and those whose space the index needs. */
     Set<Long> crowded() {
         return disks.all().stream()
                 .filter(disk -> disk.isActive()
                         && catalog.totals(disk.id()).bytes() > 0
-                        && disk.available() < headroom(disk) / 2
-                        && choose(disk.segmentBytes()) != null)
+                        && (overflowCanMove(disk, 0)
+                                || (disk.available() < headroom(disk) / 2 && leastFilled(disk.segmentBytes()) != null)))
                 .map(BlockDisk::id)
                 .collect(Collectors.toSet());
+    }
+
+    /**
+     * Whether a disk is the overflow, and a data disk has room for its blocks, or a whole step of them, and for {@code bytes} more. With
+     * less room, writers would alternate between the disks and leave many small segments.
+     */
+    boolean overflowCanMove(BlockDisk disk, long bytes) {
+        return disks.isOverflow(disk)
+                && leastFilled(Math.min(liveBytes(disk), BlockMover.MAX_STEP_BYTES)
+                                + SegmentFormat.HEADER_BYTES
+                                + bytes)
+                        != null;
+    }
+
+    private long liveBytes(BlockDisk disk) {
+        SegmentCatalog.Totals totals = catalog.totals(disk.id());
+        return totals.bytes() - totals.garbage();
+    }
+
+    /** Why blocks stay on the index disk although the operator has not chosen it; null if none do. */
+    @Nullable
+    String describeOverflow() {
+        BlockDisk home = disks.home();
+        if (!disks.isOverflow(home) || liveBytes(home) == 0 || overflowCanMove(home, 0)) {
+            return null;
+        }
+        return "no data disk has room for the " + liveBytes(home)
+                + " bytes on the index disk, which would be lost with it; add a disk, or keep them there with \"disks add "
+                + home.folder() + "\"";
     }
 
     /** As {@link #room}, but disks on one file system get shares of its free space. */
@@ -186,15 +215,20 @@ final class DiskUsage {
         return Math.max(0, room - (disks.usesDataDisks() ? backlog() : 0));
     }
 
-    /** The disk with room for {@code bytes} that is filled least; null if there is none. */
+    /** The disk with room for {@code bytes} that is filled least, or else the overflow; null if there is none. */
     @Nullable
     BlockDisk choose(long bytes) {
+        BlockDisk best = leastFilled(bytes);
+        return best == null && room(disks.home()) >= bytes && disks.isOverflow(disks.home()) ? disks.home() : best;
+    }
+
+    private @Nullable BlockDisk leastFilled(long bytes) {
         BlockDisk best = null;
         double bestFill = Double.MAX_VALUE;
         for (BlockDisk disk : disks.all()) {
             long room = room(disk);
             double fill = (catalog.totals(disk.id()).bytes() + 1.0) / room;
-            if (room >= bytes && fill < bestFill) {
+            if (room >= bytes && fill < bestFill && !disks.isOverflow(disk)) {
                 best = disk;
                 bestFill = fill;
             }

@@ -128,6 +128,11 @@ final class RocksDatastore extends ForwardingDatastore
     }
 
     @Override
+    public boolean isOverflow(Path folder) {
+        return store.disks().isOverflow(folder);
+    }
+
+    @Override
     public void forget(Path folder) {
         store.disks().forget(folder);
     }

@@ -107,7 +107,11 @@ final class SegmentWriter {
         }
 
         BlockDisk disk = segment == null ? null : disks.get(segment.disk());
-        if (segment != null && disk != null && disk.isActive() && segment.takesMore()) {
+        if (segment != null
+                && disk != null
+                && disk.isActive()
+                && !usage.overflowCanMove(disk, bytes)
+                && segment.takesMore()) {
             if (credit < bytes) {
                 credit = Math.min(usage.room(disk) - unrecordedBytes(segment), bytes + LOOK_EVERY_BYTES);
             }

@@ -121,7 +121,10 @@ final class StoreMaintenance {
     /** Why blocks cannot be moved; null if nothing has failed. */
     @Nullable
     String failure() {
-        return failures.values().stream().sorted().findFirst().orElse(null);
+        return failures.values().stream()
+                .sorted()
+                .findFirst()
+                .orElse(files.usage().describeOverflow());
     }
 
     /** As {@link #tick(Executor)}, with all probes on the caller's thread. */
@@ -256,7 +259,10 @@ final class StoreMaintenance {
             }
             seal(segment -> {
                 BlockDisk disk = disks.get(segment.disk());
-                return disk == null || !disk.isActive() || segment.live() == 0;
+                return disk == null
+                        || !disk.isActive()
+                        || segment.live() == 0
+                        || files.usage().overflowCanMove(disk, 0);
             });
             running = new CompactionRound(files, mover, false);
             round = running;

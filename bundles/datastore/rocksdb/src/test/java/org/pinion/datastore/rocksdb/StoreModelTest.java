@@ -70,6 +70,8 @@ class StoreModelTest {
 
     private TestStore test;
     private Random random;
+    private boolean listsOwnFolder;
+    private boolean ownFolderIsChosen;
     private int blocks = OLD_BLOCKS;
     private Path savedIndex;
     private Path savedDisk;
@@ -108,7 +110,8 @@ class StoreModelTest {
         disks.addAll(List.of(test.disk("a", 64), test.disk("b", 64)));
         test.writeFormat4(disks.get(0), OLD_BLOCKS / 10);
         faults.mounted(firstDisk());
-        test.open(disks.toArray(DiskSetting[]::new));
+        listsOwnFolder = seed % 2 == 1;
+        test.open(settings(-1, false));
         IntStream.range(0, OLD_BLOCKS).forEach(this::pin);
         saveIndex();
         saveDisk();
@@ -117,6 +120,8 @@ class StoreModelTest {
             for (int step = 0; step < STEPS; step++) {
                 step();
             }
+            checkAll();
+            replaceIndex(null);
             checkAll();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
@@ -199,10 +204,21 @@ class StoreModelTest {
 
     private void changeDrain() {
         int draining = random.nextInt(3);
-        history.add("drain " + draining);
-        test.configure(IntStream.range(0, 2)
-                .mapToObj(i -> i == draining ? TestStore.draining(disks.get(i)) : disks.get(i))
-                .toArray(DiskSetting[]::new));
+        boolean chosen = listsOwnFolder && !ownFolderIsChosen && random.nextBoolean();
+        history.add("drain " + draining + (chosen ? " with content on the index disk" : ""));
+        test.configure(settings(draining, chosen));
+        ownFolderIsChosen = chosen;
+    }
+
+    private DiskSetting[] settings(int draining, boolean choosesOwnFolder) {
+        List<DiskSetting> settings = new ArrayList<>();
+        for (int i = 0; i < disks.size(); i++) {
+            settings.add(i == draining ? TestStore.draining(disks.get(i)) : disks.get(i));
+        }
+        if (listsOwnFolder) {
+            settings.add(new DiskSetting(test.folder, choosesOwnFolder ? 64 * TestStore.MIB : 0, false));
+        }
+        return settings.toArray(DiskSetting[]::new);
     }
 
     private void workThroughFault() throws IOException {
@@ -300,11 +316,11 @@ class StoreModelTest {
         savedIndex = test.snapshot(test.folder);
     }
 
-    /** Blocks that are still in RocksDB go with it, and so do those of format 4 if nothing replaces it. */
+    /** Blocks that are still on the index disk go with it, and so do those of format 4 if nothing replaces it. */
     private void replaceIndex(Path snapshot) throws IOException {
         history.add(snapshot == null ? "lose index" : "restore index");
-        pinned.removeIf(i -> test.store.engine().contains(Space.BLOCKS, key(i))
-                || (snapshot == null && place(i) != null && place(i).descriptionBytes() == 0));
+        pinned.removeIf(
+                i -> isOnIndexDisk(i) || (snapshot == null && place(i) != null && place(i).descriptionBytes() == 0));
         test.restore(test.folder, snapshot);
         if (snapshot == null) {
             IndexRebuild.run(test.folder, test.settings(), line -> {});
@@ -321,6 +337,13 @@ class StoreModelTest {
 
     private Place place(int number) {
         return PackRows.placeOf(test.store.engine(), key(number));
+    }
+
+    private boolean isOnIndexDisk(int number) {
+        Place place = place(number);
+        return test.store.engine().contains(Space.BLOCKS, key(number))
+                || (place != null
+                        && test.store.disks().catalog().get(place.segment()).disk() == BlockDisk.HOME);
     }
 
     private boolean isOnFirstDisk(int number) {
@@ -387,6 +410,12 @@ class StoreModelTest {
                         || test.store.disks().isUnavailable(key(i)))
                 .as("lost blocks")
                 .isEmpty();
+        if (!ownFolderIsChosen) {
+            assertThat(pinned)
+                    .filteredOn(this::isOnIndexDisk)
+                    .as("blocks left on the index disk")
+                    .isEmpty();
+        }
         TestStore.assertIndexIsConsistent(test.store);
     }
 }

@@ -43,11 +43,25 @@ final class DiskChanges {
             throw refused("the capacity \"" + capacity + "\" must be a size such as 4TB");
         }
         set(folder, item);
+        if (store.isOverflow(folder)) {
+            // The capacity records that the operator has chosen the index disk for content.
+            set(folder, folder + "=" + find(folder).capacityBytes());
+        }
         Disk disk = find(folder);
         return disk.state() == State.FAILED
                 ? folder + " is still failed: " + disk.failure()
                         + "\nTo replace it with an empty disk, run \"disks rm\" first."
-                : folder + " takes blocks, and has " + ReportTexts.size(disk.freeBytes()) + " free.";
+                : folder + " takes blocks, and has " + ReportTexts.size(disk.freeBytes()) + " free." + overflowNote();
+    }
+
+    private String overflowNote() {
+        return store.disks().stream()
+                .map(Disk::folder)
+                .filter(store::isOverflow)
+                .map(own ->
+                        "\nThe index disk keeps only the blocks for which no data disk has room. To use it for content too, run \"disks add "
+                                + own + "\".")
+                .collect(Collectors.joining());
     }
 
     String drain(String path) {
@@ -109,7 +123,7 @@ final class DiskChanges {
         config.change(items -> {
             List<String> changed = without(folder, items);
             if (items.isEmpty()) {
-                // The datastore's own folder would be drained if it were not listed, and adding a disk must add space.
+                // Adding a disk must add space, so the datastore's own folder is listed as the overflow.
                 store.disks().stream()
                         .filter(own ->
                                 own.state() == State.ACTIVE && !own.folder().startsWith(folder))

@@ -100,7 +100,8 @@ public final class DiskEndpoints implements EndpointProvider {
                                 .example("{} --capacity 4TB /mnt/a", "stores up to 4 TB in a folder that exists")
                                 .describedAs(
                                         "The change is saved in service.json. The first one also lists the datastore's "
-                                                + "own folder there; correct that item if you move the datastore.")
+                                                + "own folder there; correct that item if you move the datastore. "
+                                                + "That folder then keeps only the blocks for which no data disk has room, unless you add it too.")
                                 .shownAs("{message}"))
                         .jsonOf((self, call) -> self.change(
                                 call, (changes, path) -> changes.add(path, call.text("capacity")) + self.limitNote())),
