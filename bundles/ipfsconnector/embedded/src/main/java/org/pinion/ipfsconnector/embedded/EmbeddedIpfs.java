@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -89,6 +90,7 @@ import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.MemberLinks;
 import org.pinion.spi.ipfsconnector.PinProgress;
+import org.pinion.spi.ipfsconnector.SpaceRefusals;
 import org.pinion.spi.ipfsconnector.StoredBlock;
 import org.pinion.spi.ipfsconnector.UnavailableCopies;
 import org.pinion.spi.ipfsnode.LocalPins;
@@ -151,6 +153,7 @@ public final class EmbeddedIpfs
                 ProblemSource,
                 ReachSource,
                 NodeStorage,
+                SpaceRefusals,
                 UnavailableCopies,
                 FigureSource {
 
@@ -315,6 +318,14 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<Void> pin(Pin pin) {
         return pins.pin(pin);
+    }
+
+    @Override
+    public void reconsider(Predicate<Cid> roots) {
+        NodeRepo current = repos.now();
+        if (current != null) {
+            current.pinner().reconsider(roots);
+        }
     }
 
     @Override

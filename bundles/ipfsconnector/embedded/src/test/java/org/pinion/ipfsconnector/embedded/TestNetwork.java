@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -50,6 +51,9 @@ public final class TestNetwork implements HostFactory, BlockExchanges {
     private final Map<PeerId, TestHost> hosts = new ConcurrentHashMap<>();
     /** Most gets that were open at once, of all exchanges. */
     final AtomicInteger mostWanted = new AtomicInteger();
+
+    /** The bytes that all exchanges have received. */
+    final AtomicLong receivedBytes = new AtomicLong();
 
     boolean busyPort;
 
@@ -215,7 +219,11 @@ public final class TestNetwork implements HostFactory, BlockExchanges {
             wants.forEach((want, cid) -> host.connected.stream()
                     .flatMap(other -> find(other, cid).stream())
                     .findFirst()
-                    .ifPresent(want::complete));
+                    .filter(data -> wants.remove(want) != null)
+                    .ifPresent(data -> {
+                        receivedBytes.addAndGet(data.length);
+                        want.complete(data);
+                    }));
         }
 
         private Optional<byte[]> find(TestHost other, Cid cid) {

@@ -50,6 +50,7 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.SpaceRefusals;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
@@ -421,6 +422,7 @@ public abstract class AbstractTracker
             if (!open) {
                 return CompletableFuture.completedFuture(info);
             }
+            reconsiderRefused(cid::equals);
             return engine.retry(cid, true).thenCompose(queued -> known(cid));
         });
     }
@@ -452,7 +454,14 @@ public abstract class AbstractTracker
     @Override
     public final Cursor<PinInfo> recoverAll() {
         reconcile();
+        reconsiderRefused(cid -> true);
         return recoverThose(cid -> true);
+    }
+
+    private void reconsiderRefused(Predicate<Cid> roots) {
+        if (ipfs.now() instanceof SpaceRefusals node) {
+            node.reconsider(roots);
+        }
     }
 
     @Override

@@ -19,7 +19,11 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.everywhere;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
@@ -32,6 +36,8 @@ import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
+import org.pinion.spi.ipfsconnector.SpaceRefusals;
 import org.pinion.spi.pintracker.PinErrors;
 
 /** A pin that finds no room says so, even when nothing can be written down any more. */
@@ -104,5 +110,33 @@ class FullDiskTest {
                 .isEqualTo("disk full: write /data/x: no space left on device");
         assertThat(PinErrors.text(new ClusterException(ErrorCode.STORAGE, "block x was removed")))
                 .isEqualTo("block x was removed");
+    }
+
+    @Test
+    void onlyARequestedRecoveryMakesTheNodeMeasureARefusedPinAgain() {
+        List<Cid> reconsidered = new ArrayList<>();
+        SpaceRefusals refusals =
+                roots -> Stream.of(cid(1), cid(2)).filter(roots).forEach(reconsidered::add);
+        world.serve();
+        world.services.put(IpfsConnector.class, (IpfsConnector) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {IpfsConnector.class, SpaceRefusals.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "equals" -> proxy == arguments[0];
+                    case "pin" -> CompletableFuture.failedFuture(FULL);
+                    case "reconsider" -> method.invoke(refusals, arguments);
+                    default -> method.invoke(world.ipfs, arguments);
+                }));
+        world.state.add(everywhere(1));
+        tracker.track(everywhere(1));
+
+        world.executors.advance(RetryScheduler.BACKOFF.first());
+        assertThat(tracker.recoverRetryable().take(10)).hasSize(1);
+        assertThat(reconsidered).isEmpty();
+
+        tracker.recover(cid(1)).toCompletableFuture().join();
+        assertThat(reconsidered).containsExactly(cid(1));
+        tracker.recoverAll().close();
+        assertThat(reconsidered).containsExactly(cid(1), cid(1), cid(2));
     }
 }

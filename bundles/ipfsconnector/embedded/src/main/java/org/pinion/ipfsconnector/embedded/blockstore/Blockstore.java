@@ -349,6 +349,10 @@ public final class Blockstore {
         onNewBlock.accept(block.cid());
     }
 
+    public StorageLimit limit() {
+        return limit;
+    }
+
     public GcHolds holds() {
         return holds;
     }

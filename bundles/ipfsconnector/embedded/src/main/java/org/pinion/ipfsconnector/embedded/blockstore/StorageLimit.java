@@ -36,6 +36,8 @@ public final class StorageLimit {
     /** The datastore needs more than the bytes of the blocks. */
     private static final long DISK_OVERHEAD_BYTES = 1 << 20;
 
+    private static final long USUAL_WRITE_BYTES = 1 << 20;
+
     private final long maxBytes;
     private final InstantSource clock;
     private final SpaceReclaimer reclaimer;
@@ -73,13 +75,60 @@ public final class StorageLimit {
                 }
                 return;
             } catch (ClusterException refused) {
-                boolean isFull = refused.code() == ErrorCode.STORAGE
-                        && String.valueOf(refused.getMessage()).startsWith(DISK_FULL);
-                if (!isFull || attempt == MAX_ATTEMPTS || !awaitSpace(store, blocks, isForPin)) {
+                if (!isFull(refused) || attempt == MAX_ATTEMPTS || !awaitSpace(store, blocks, isForPin)) {
                     throw refused;
                 }
             }
         }
+    }
+
+    /** Whether a write has failed for lack of space. */
+    public static boolean isFull(ClusterException failure) {
+        return failure.code() == ErrorCode.STORAGE
+                && String.valueOf(failure.getMessage()).startsWith(DISK_FULL);
+    }
+
+    /** The bytes that a store may have with a high-water mark of that percentage; 0 stands for no mark. */
+    public static long mark(long capacity, int percent) {
+        return percent == 0 ? capacity : capacity / 100 * percent;
+    }
+
+    /** Whether that many more bytes stay below the high-water mark, and below the watermark at which the trash gives way. */
+    public boolean hasSpare(Blockstore store, long bytes, int percent) {
+        long capacity = recentCapacity(store);
+        long stored = store.bytes();
+        return bytes <= mark(capacity, percent) - stored
+                && reclaimer.allowsCaching(new RepoStat(stored + bytes, capacity));
+    }
+
+    private long recentCapacity(Blockstore store) {
+        long second = clock.instant().getEpochSecond();
+        Capacity last = lastCapacity;
+        if (last == null || last.second() != second) {
+            last = new Capacity(store.stat().storageMaxBytes(), second);
+            lastCapacity = last;
+        }
+        return last.bytes();
+    }
+
+    /** Waits a bounded time until that many bytes are free or all garbage is collected. No trash is released for it. */
+    public void collectGarbageFor(long bytes) {
+        reclaimer.awaitSpace(bytes, false);
+    }
+
+    /** Records that a pin of that size was refused, and names the limit that it would exceed. */
+    public String refusePin(Blockstore store, long bytes, int percent) {
+        // One large pin does not make the node full.
+        long firstWrite = Math.min(bytes, USUAL_WRITE_BYTES);
+        if (percent == 0 && store.bytes() + firstWrite > maxBytes) {
+            refused(firstWrite);
+        }
+        long capacity = store.stat().storageMaxBytes();
+        return (capacity < maxBytes ? "the disks hold " + capacity + " bytes" : SETTING + " is " + maxBytes)
+                + (percent == 0
+                        ? ""
+                        : ", and a pin on every peer may not go above the high-water mark of " + percent
+                                + "% (maintenance.sizes.high_water_percent)");
     }
 
     /** Returns when the blocks fit below that share of the capacity, and throws if no such space can be freed. */
@@ -88,14 +137,11 @@ public final class StorageLimit {
         for (Block block : blocks) {
             all += block.data().length;
         }
-        long second = clock.instant().getEpochSecond();
-        Capacity last = lastCapacity;
-        if (last != null && last.second() == second && store.bytes() + all <= last.bytes() / 100 * percent) {
+        if (store.bytes() + all <= mark(recentCapacity(store), percent)) {
             return;
         }
         RepoStat stat = store.stat();
-        lastCapacity = new Capacity(stat.storageMaxBytes(), second);
-        long mark = stat.storageMaxBytes() / 100 * percent;
+        long mark = mark(stat.storageMaxBytes(), percent);
         long wanted = missingBytes(store, blocks);
         if (wanted == 0 || stat.repoBytes() + wanted <= mark) {
             return;

@@ -73,6 +73,7 @@ public final class PinWalk {
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
 
     private volatile @Nullable WalkMeter meter;
+    private WalkSink sink = (blocks, write) -> write.run();
     private boolean limitsDepth;
     private long receivedBytes;
     private long receivedBlocks;
@@ -123,6 +124,10 @@ public final class PinWalk {
     /** Counts the blocks of this walk with a meter, which ends the walk if they exceed its limit. */
     void countWith(WalkMeter counter) {
         meter = counter;
+    }
+
+    void deliverTo(WalkSink target) {
+        sink = target;
     }
 
     /** Null for a repair. Thread-safe. */
@@ -257,7 +262,8 @@ public final class PinWalk {
     }
 
     private List<Cid> linksOf(Cid cid) {
-        byte[] data = store.get(cid);
+        byte[] stored = store.get(cid);
+        byte[] data = stored == null ? sink.fetchAgain(cid) : stored;
         if (data == null) {
             throw new ClusterException(
                     ErrorCode.STORAGE, "block " + cid + " became unreadable while it was being pinned; try again");
@@ -265,9 +271,9 @@ public final class PinWalk {
         return links(cid, data);
     }
 
-    private static List<Cid> links(Cid cid, byte[] data) {
+    private List<Cid> links(Cid cid, byte[] data) {
         try {
-            return DagLinks.of(cid, data);
+            return sink.follow(new Block(cid, data), DagLinks.of(cid, data));
         } catch (IllegalArgumentException e) {
             throw undecodable(cid, e);
         }
@@ -291,10 +297,12 @@ public final class PinWalk {
             return;
         }
         watch.search().denylist().check(step.cid());
-        CompletableFuture<byte[]> want = exchange.get(step.cid(), WANT_TIMEOUT);
+        byte[] atHand = sink.atHand(step.cid());
+        CompletableFuture<byte[]> want =
+                atHand != null ? new CompletableFuture<>() : exchange.get(step.cid(), WANT_TIMEOUT);
         wanted.put(step, want);
         // the block may have been stored between the check and the want, in which case the exchange is not notified
-        byte[] here = store.contains(step.cid()) ? store.get(step.cid()) : null;
+        byte[] here = atHand == null && store.contains(step.cid()) ? store.get(step.cid()) : atHand;
         if (here != null) {
             want.cancel(false);
             arrivals.add(new Arrival(step, here, null));
@@ -375,9 +383,9 @@ public final class PinWalk {
             return;
         }
         if (receivedBytes < Blockstore.BULK_BYTES) {
-            store.put(blocks, kept);
+            sink.accept(blocks, () -> store.put(blocks, kept));
         } else {
-            store.putUnlogged(blocks, kept);
+            sink.accept(blocks, () -> store.putUnlogged(blocks, kept));
         }
         // waiting for free space does not count towards the timeout
         progress();

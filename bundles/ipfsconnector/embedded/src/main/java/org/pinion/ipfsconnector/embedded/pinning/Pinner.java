@@ -22,13 +22,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
+import org.pinion.ipfsconnector.embedded.network.NetworkReader;
 import org.pinion.ipfsconnector.embedded.pinstore.PinHealth;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
+import org.pinion.ipfsconnector.embedded.pinstore.ReclaimableBytes;
 import org.pinion.ipfsconnector.embedded.providing.ProvideJobs;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
@@ -38,6 +41,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.informer.InformerTicks;
@@ -59,6 +63,7 @@ public final class Pinner {
     private final PinStore pins;
     private final PinHealth health;
     private final PinRepair repair;
+    private final PinSpace space;
     private final GroupSync sync;
     private final IpfsNetwork network;
     private final PinWalk.Watch watch;
@@ -66,6 +71,17 @@ public final class Pinner {
     private final ProvideJobs provider;
     private final AtomicInteger walks = new AtomicInteger();
     private final Map<Cid, PinWalk> running = new ConcurrentHashMap<>();
+
+    /**
+     * The services that decide how large a pin may be.
+     *
+     * @param sizes records the size of the pin; null if no bundle does
+     * @param trash the content that can give way to the pin; null if there is none
+     */
+    public record Limits(
+            Guards guards,
+            @Nullable SizeRecorder sizes,
+            @Nullable ReclaimableContent trash) {}
 
     public Pinner(
             Blockstore blocks,
@@ -83,6 +99,7 @@ public final class Pinner {
         this.network = network;
         this.watch = watch;
         this.ticks = ticks;
+        space = new PinSpace(blocks, new ReclaimableBytes(blocks, pins, watch.nanoTime()));
         repair = new PinRepair(blocks, pins, health, this::newWalk);
     }
 
@@ -99,17 +116,15 @@ public final class Pinner {
      *
      * @param isLocal whether an application asks for it, and not the cluster
      * @param result completes when the pin is durable; completing it earlier cancels the walk
-     * @param sizes records the size of the pin; null if no bundle does
      */
-    public void pin(
-            Pin pin, boolean isLocal, CompletableFuture<Void> result, Guards guards, @Nullable SizeRecorder sizes) {
+    public void pin(Pin pin, boolean isLocal, CompletableFuture<Void> result, Limits limits) {
         Cid cid = pin.cid();
         int depth = pin.maxDepth();
         boolean isNew = !pins.status(cid, depth).isPinned(depth);
         long epoch = blocks.damage().epoch();
         try {
             if (isNew || blocks.pendingPins().isPending(cid)) {
-                walk(pin, isNew, result, guards, sizes);
+                walk(pin, isNew, result, limits);
             }
             if (!result.isDone()
                     && health.isDamaged(cid, epoch != blocks.damage().epoch())) {
@@ -126,45 +141,42 @@ public final class Pinner {
     }
 
     /** Also walks an existing pin whose content was added again, in order to release the holds of that add. */
-    private void walk(
-            Pin pin, boolean isNew, CompletableFuture<Void> result, Guards guards, @Nullable SizeRecorder sizes)
+    private void walk(Pin pin, boolean isNew, CompletableFuture<Void> result, Limits limits)
             throws InterruptedException {
         Cid cid = pin.cid();
-        int depth = pin.maxDepth();
-        int deep = depth;
+        SizeRecorder sizes = limits.sizes();
+        // no allocation has checked the space for a copy on every peer
+        int highWater = sizes != null && pin.isEverywhere() ? sizes.highWaterPercent() : 0;
+        SizeLimit sizeLimit = isNew ? limits.guards().sizeLimit(pin) : SizeLimit.NONE;
+        PinnedDag dag = new PinnedDag(pin, result);
         ticks.tick();
         Registration origins = dial(pin.options().origins());
-        try (HeldBlocks held = blocks.holds().open()) {
+        try (HeldBlocks held = blocks.holds().open();
+                PinAdmission admission = new PinAdmission(
+                        space,
+                        new PinAdmission.Attempt(
+                                new Root(cid, pin.maxDepth()), held, highWater, sizeLimit, limits.trash(), dag))) {
             long epoch = blocks.damage().epoch();
             PinWalk walk = newWalk(held, watch, result::isDone);
             if (isNew) {
+                admission.checkEarlierRefusal();
                 walk.limitDepth();
+                walk.deliverTo(admission);
             }
-            if (sizes != null && pin.isEverywhere()) {
-                // no allocation has checked the space for this copy
-                held.stayBelow(sizes.highWaterPercent());
-            }
-            WalkMeter meter = new WalkMeter(cid, isNew ? guards.sizeLimit(pin) : SizeLimit.NONE);
+            held.stayBelow(highWater);
+            WalkMeter meter = new WalkMeter(cid, sizeLimit);
             walk.countWith(meter);
-            watch(cid, walk, result);
-            walk.run(cid, depth);
-            if (pin.type() == PinType.SHARD && depth == 1 && !result.isDone() && isIndex(cid)) {
-                // such a shard has two levels of links, although its pin has depth 1, as in the reference
-                deep = 2;
-                walk.run(cid, deep);
-            }
+            dag.fetchAll(walk);
             // a walk that was cancelled has counted only a part
             boolean complete = !result.isDone();
             if (epoch != blocks.damage().epoch()) {
-                walkAgain(new Root(cid, deep), result);
+                walkAgain(new Root(cid, dag.depth), result);
             }
             // a concurrent add may have stored some of the blocks without syncing them
             blocks.syncUnlogged(held);
-            if (!isNew || pins.put(cid, deep, held, result::isDone)) {
-                blocks.damage().pinAdded(epoch);
-                LOG.debug("pinned cid={} depth={}", cid, deep);
-                blocks.pendingPins().pinned(cid, held);
-                provider.pinned(blocks, cid, held);
+            if (!isNew || pins.put(cid, dag.depth, held, result::isDone)) {
+                admission.pinned();
+                pinned(new Root(cid, dag.depth), held, epoch);
                 if (sizes != null && complete) {
                     sizes.measured(pin, meter.bytes());
                 }
@@ -173,6 +185,83 @@ public final class Pinner {
             origins.close();
             ticks.tick();
         }
+    }
+
+    private void pinned(Root root, HeldBlocks held, long epoch) {
+        blocks.damage().pinAdded(epoch);
+        LOG.debug("pinned cid={} depth={}", root.cid(), root.depth());
+        blocks.pendingPins().pinned(root.cid(), held);
+        provider.pinned(blocks, root.cid(), held);
+    }
+
+    /** The walks of one attempt of a pin. */
+    private final class PinnedDag implements PinAdmission.Dag {
+        private final Pin pin;
+        private final CompletableFuture<Void> result;
+        private int depth;
+
+        PinnedDag(Pin pin, CompletableFuture<Void> result) {
+            this.pin = pin;
+            this.result = result;
+            depth = pin.maxDepth();
+        }
+
+        void fetchAll(PinWalk walk) throws InterruptedException {
+            watch(pin.cid(), walk, result);
+            walk.run(pin.cid(), depth);
+            if (!result.isDone() && hasSecondLevel()) {
+                depth = 2;
+                walk.run(pin.cid(), depth);
+            }
+        }
+
+        /** A large shard has two levels of links, although its pin has depth 1, as in the reference. */
+        private boolean hasSecondLevel() {
+            return pin.type() == PinType.SHARD && depth == 1 && isIndex(pin.cid());
+        }
+
+        @Override
+        public boolean isStored() {
+            return isStoredTo(depth) && (!hasSecondLevel() || isStoredTo(2));
+        }
+
+        private boolean isStoredTo(int levels) {
+            try (HeldBlocks visited = blocks.holds().open()) {
+                return newWalk(visited, watch, result::isDone).runIfStored(pin.cid(), levels, Integer.MAX_VALUE);
+            }
+        }
+
+        @Override
+        public byte[] fetch(Cid block) {
+            return new NetworkReader(blocks, network, watch.patience()).get(block);
+        }
+
+        @Override
+        public void walk(HeldBlocks visited, WalkSink sink, BooleanSupplier isDecided) {
+            Cid cid = pin.cid();
+            PinWalk waiting = running.get(cid);
+            PinWalk dryRun = newWalk(visited, watch, () -> result.isDone() || isDecided.getAsBoolean());
+            dryRun.limitDepth();
+            dryRun.deliverTo(sink);
+            watch(cid, dryRun, result);
+            try {
+                dryRun.run(cid, depth);
+            } catch (InterruptedException stopped) {
+                throw stopped(cid, stopped);
+            }
+            if (result.isDone()) {
+                throw new ClusterException(ErrorCode.UNAVAILABLE, "pinning " + cid + " was cancelled");
+            }
+            if (waiting != null) {
+                waiting.progress();
+                watch(cid, waiting, result);
+            }
+        }
+    }
+
+    /** See {@link org.pinion.spi.ipfsconnector.SpaceRefusals#reconsider}. */
+    public void reconsider(Predicate<Cid> roots) {
+        space.reconsider(roots);
     }
 
     /** Fetches blocks that were found damaged after the first walk had passed them. */
