@@ -28,11 +28,22 @@ import org.pinion.spi.rpc.NodeWithMeta;
 final class BestEffortPush implements AutoCloseable {
     private static final long END_SECONDS = 60;
 
-    private final CompletableFuture<Collection<Destination>> chain;
-    private boolean ended;
+    private static final CompletableFuture<Collection<Destination>> NONE = CompletableFuture.completedFuture(List.of());
 
-    BestEffortPush(List<PeerId> holders, Destinations destinations) {
-        chain = destinations.openPushesLater(holders);
+    private final Destinations destinations;
+    private final boolean isEnabled;
+    private CompletableFuture<Collection<Destination>> chain = NONE;
+
+    BestEffortPush(Destinations destinations, boolean isEnabled) {
+        this.destinations = destinations;
+        this.isEnabled = isEnabled;
+    }
+
+    /** Opens the pushes in the background; call it once. */
+    void open(List<PeerId> holders) {
+        if (isEnabled && holders.stream().anyMatch(destinations::mayPush)) {
+            chain = destinations.openPushesLater(holders);
+        }
     }
 
     /** Sends a block to all holders or to none, because each one forwards it to the next. */
@@ -49,9 +60,9 @@ final class BestEffortPush implements AutoCloseable {
     /** Ends the pushes in the background. The root is always sent, because only its pin releases the other blocks for garbage collection. */
     void end(NodeWithMeta root) {
         if (!chain.isDone()) {
+            close();
             return;
         }
-        ended = true;
         for (Destination push : chain.join()) {
             push.put(root);
             push.end().copy().orTimeout(END_SECONDS, TimeUnit.SECONDS).whenComplete((stored, failure) -> {
@@ -60,13 +71,13 @@ final class BestEffortPush implements AutoCloseable {
                 }
             });
         }
+        chain = NONE;
     }
 
     /** Cancels the pushes unless they were ended. */
     @Override
     public void close() {
-        if (!ended) {
-            chain.thenAccept(pushes -> pushes.forEach(Destination::abort));
-        }
+        chain.thenAccept(pushes -> pushes.forEach(Destination::abort));
+        chain = NONE;
     }
 }

@@ -62,6 +62,8 @@ import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.MembershipSnapshot;
 import org.pinion.toolkit.internal.UploadLookups;
 
 /**
@@ -80,6 +82,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     private final Destinations destinations;
     private final Parts parts;
     private final Part<Pinset> pinset;
+    private final Part<Members> members;
     private final Part<PinMerger> merger;
     /** For the default replication. */
     private final Part<ClusterConfig> config;
@@ -99,6 +102,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         self = secrets.peerId();
         parts = new Parts(context);
         pinset = parts.of(Pinset.class);
+        members = parts.of(Members.class);
         merger = parts.of(PinMerger.class);
         config = parts.of(ClusterConfig.class);
         elsewhere = new Elsewhere(parts.of(IpfsBlocks.class), parts.of(IpfsSwarm.class));
@@ -256,13 +260,14 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
                 ? pin.options().toBuilder().userAllocations(List.of(self)).build()
                 : pin.options();
         List<PeerId> allocations = allocate(pin.withOptions(options));
+        MembershipSnapshot snapshot = members.get().snapshot();
         if (local && (!prefersSelf || allocations.contains(self))) {
-            return new Route(allocations, List.of(self), List::of);
+            return AddRouting.local(snapshot, self, allocations);
         }
         Pin anywhere = pin.withOptions(
                 pin.options().toBuilder().replication(1, MAX_RANKED).build());
         int min = minCopies(pin.options());
-        return new Route(allocations, allocations, () -> allocate(anywhere), min > 0 ? min : Integer.MAX_VALUE);
+        return AddRouting.direct(snapshot, allocations, () -> allocate(anywhere), min > 0 ? min : Integer.MAX_VALUE);
     }
 
     private List<PeerId> allocate(Pin pin) {

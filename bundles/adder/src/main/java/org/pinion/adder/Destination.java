@@ -20,9 +20,6 @@ import org.pinion.spi.rpc.NodeWithMeta;
 /** One stream of blocks to one peer. For the adding thread. */
 interface Destination {
 
-    /** A destination with less than this in transit keeps up; a slow one must take this much to show progress. */
-    long PROGRESS_BYTES = 1 << 20;
-
     /** Waits until the destination can take a block, or has failed; false after the timeout. */
     boolean awaitCapacity(Duration timeout) throws InterruptedException;
 
@@ -35,10 +32,7 @@ interface Destination {
     /** The bytes that were handed over and not yet taken. */
     long backlogBytes();
 
-    /** How long it may keep the add waiting for {@link #PROGRESS_BYTES}, or for its result, while another peer is ahead. */
-    Duration stallLimit();
-
-    /** Ends the stream; call it once. The result completes when all blocks are durable. */
+    /** Ends the stream, unless it has ended. The result completes when all blocks are durable. */
     CompletableFuture<Void> end();
 
     /** Cancels the stream. */

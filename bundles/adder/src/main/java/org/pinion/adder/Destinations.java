@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -40,6 +41,7 @@ import org.pinion.spi.replication.PushTicket;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.toolkit.internal.BlockLeaseProtocol;
+import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.query.Queries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,8 +53,6 @@ final class Destinations implements AutoCloseable {
 
     private static final int DIAL_THREADS = 16;
     private static final int WAITING_DIALS = 256;
-    private static final int RESULT_THREADS = 64;
-    private static final int WAITING_RESULTS = 4096;
     private static final Duration TICKET_TIMEOUT = Duration.ofSeconds(3);
 
     /** How long a peer that took no push is served by RPC without another attempt. */
@@ -65,7 +65,9 @@ final class Destinations implements AutoCloseable {
     private final Queries queries;
     private final Executors executors;
     private final Workers dialers;
-    private final Workers waiters;
+    private final BlockCalls calls;
+    private final Part<Members> members;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** When a peer last took no push; bounded by the number of peers. */
     private final Map<PeerId, Long> withoutPush = new ConcurrentHashMap<>();
@@ -78,7 +80,8 @@ final class Destinations implements AutoCloseable {
         push = parts.of(BlockPush.class);
         queries = new Queries(parts);
         dialers = executors.workers("adder", DIAL_THREADS, WAITING_DIALS);
-        waiters = executors.workers("adder.results", RESULT_THREADS, WAITING_RESULTS);
+        calls = new BlockCalls(rpc, executors);
+        members = parts.of(Members.class);
     }
 
     /** A monotonic clock. */
@@ -98,9 +101,25 @@ final class Destinations implements AutoCloseable {
 
     /** Opens a stream to this peer's IPFS node, or to another peer over the cluster's connection. Never blocks. */
     Destination open(PeerId peer) {
-        return peer.equals(self)
-                ? QueuedDestination.here(blocks)
-                : QueuedDestination.remote(peer, rpc, dialers, waiters);
+        return peer.equals(self) ? QueuedDestination.here(blocks) : calls.openStream(peer);
+    }
+
+    /** As {@link #open}, for blocks that are all at hand. Waits up to the timeout for a free call. */
+    Destination openBatch(PeerId peer, Duration timeout) throws InterruptedException {
+        return peer.equals(self) ? QueuedDestination.here(blocks) : calls.openBatch(peer, timeout);
+    }
+
+    /** Waits between two attempts; throws {@code UNAVAILABLE} if the adder stops or the thread is interrupted. */
+    void pause(Duration time) {
+        if (!Waits.pause(time, closed)) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "the add was interrupted");
+        }
+    }
+
+    /** Whether the peer's ping is known to have expired. */
+    boolean isOffline(PeerId peer) {
+        Members known = members.now();
+        return known != null && !known.snapshot().of(peer).online();
     }
 
     /** Whether {@link #openPushes} would try this peer. */
@@ -184,7 +203,8 @@ final class Destinations implements AutoCloseable {
 
     @Override
     public void close() {
+        closed.complete(null);
         dialers.close();
-        waiters.close();
+        calls.close();
     }
 }

@@ -168,7 +168,7 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
         if (last != null) {
             roots.add(last);
         }
-        delivery.finish(peers -> leases.commit(peers, List.copyOf(roots)));
+        delivery.finish(List.copyOf(roots), peers -> leases.commit(peers, List.copyOf(roots)));
     }
 
     @Override

@@ -35,11 +35,9 @@ final class PlainSession implements Session {
         this.ports = ports;
         this.options = options;
         pins = !params.noPin();
-        Delivery all = new Delivery(ports.router(), ports.destinations());
         // The root of a CAR file can be anywhere in it.
-        if (pins && params.local() && !params.format().equals("car")) {
-            all.pushAhead();
-        }
+        boolean pushesAhead = pins && params.local() && !params.format().equals("car");
+        Delivery all = new Delivery(ports.router(), ports.destinations(), pushesAhead);
         delivery = new IncrementalDelivery(
                 all, ports.destinations(), params.format().equals(UploadParams.INCREMENTAL));
     }

@@ -41,18 +41,25 @@ record Ports(
      *
      * @param allocations peers that will hold the pin
      * @param targets peers that get every block
+     * @param deferred the other holders of a local add, which fetch the blocks when they pin
      * @param ranking all peers that could take the place of one that is full or away, best first
      * @param minCopies how many targets the add waits for, however slow they are
      */
-    record Route(List<PeerId> allocations, List<PeerId> targets, Supplier<List<PeerId>> ranking, int minCopies) {
+    record Route(
+            List<PeerId> allocations,
+            List<PeerId> targets,
+            List<PeerId> deferred,
+            Supplier<List<PeerId>> ranking,
+            int minCopies) {
         /** A route on which the add waits for all targets. */
         Route(List<PeerId> allocations, List<PeerId> targets, Supplier<List<PeerId>> ranking) {
-            this(allocations, targets, ranking, Integer.MAX_VALUE);
+            this(allocations, targets, List.of(), ranking, Integer.MAX_VALUE);
         }
 
         Route {
             allocations = List.copyOf(allocations);
             targets = List.copyOf(targets);
+            deferred = List.copyOf(deferred);
         }
     }
 

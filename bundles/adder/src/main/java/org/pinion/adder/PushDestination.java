@@ -22,9 +22,6 @@ import org.pinion.spi.rpc.NodeWithMeta;
 /** A peer that receives blocks over the connection between the embedded IPFS nodes. */
 record PushDestination(PushStream stream) implements Destination {
 
-    /** Three times what a holder waits for its predecessor in the chain, so that it is not dropped in its place. */
-    private static final Duration STALL_LIMIT = Duration.ofSeconds(15);
-
     @Override
     public boolean awaitCapacity(Duration timeout) throws InterruptedException {
         return stream.awaitCapacity(timeout);
@@ -43,11 +40,6 @@ record PushDestination(PushStream stream) implements Destination {
     @Override
     public long backlogBytes() {
         return stream.backlogBytes();
-    }
-
-    @Override
-    public Duration stallLimit() {
-        return STALL_LIMIT;
     }
 
     @Override

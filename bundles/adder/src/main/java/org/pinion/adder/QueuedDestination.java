@@ -15,7 +15,6 @@ package org.pinion.adder;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.PeerId;
@@ -31,64 +30,51 @@ import org.pinion.spi.rpc.RpcMethods;
 /** A peer that pulls its blocks from a queue: this peer's IPFS node directly, or another peer by RPC. */
 final class QueuedDestination implements Destination {
 
-    private static final long QUEUE_BYTES = 4 << 20;
-
-    /** How long a peer may be silent: to take blocks when it is slow, and to make them durable at the end. */
-    private static final Duration IDLE = Duration.ofMinutes(5);
-
-    /** Generous, because the peer's progress through the blocks that have left the queue is not visible. */
-    private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
-
     private static final String BUSY = "too many adds at once";
 
     private final BlockQueue queue;
 
-    /** Begins to wait for the peer's result. */
-    private final Supplier<CompletableFuture<Void>> result;
-
+    private final CompletableFuture<Void> result;
     private final Runnable cancel;
 
-    private QueuedDestination(BlockQueue queue, Supplier<CompletableFuture<Void>> result, Runnable cancel) {
+    private QueuedDestination(BlockQueue queue, CompletableFuture<Void> result, Runnable cancel) {
         this.queue = queue;
         this.result = result;
         this.cancel = cancel;
+        result.whenComplete((none, failure) -> queue.close());
     }
 
     /** This peer's own IPFS node. */
     static Destination here(Part<IpfsBlocks> blocks) {
-        BlockQueue queue = new BlockQueue(QUEUE_BYTES);
+        BlockQueue queue = new BlockQueue(BlockBuffer.CAPACITY_BYTES);
         CompletableFuture<Void> stored =
                 blocks.call(node -> node.putBlocks(new Made(queue))).toCompletableFuture();
-        stored.whenComplete((none, failure) -> queue.close());
-        return new QueuedDestination(queue, () -> stored, () -> {});
+        return new QueuedDestination(queue, stored, () -> {});
     }
 
     /**
-     * Another peer.
+     * Another peer. The call has no timeout of its own, because its response comes only after the whole upload.
      *
-     * @param dialers open the call while blocks gather
-     * @param waiters wait for its result
+     * @param callers open the call and read its result from the start, since a peer that refuses or fails it stops reading
+     * @param onEnd runs once, before the result completes
      */
-    static Destination remote(PeerId peer, Part<RpcClient> rpc, Workers dialers, Workers waiters) {
-        BlockQueue queue = new BlockQueue(QUEUE_BYTES);
-        CompletableFuture<Cursor<Void>> call =
-                dialers.call(BUSY, () -> rpc.get().stream(peer, RpcMethods.IPFS_BLOCK_STREAM, queue, IDLE));
-        call.whenComplete((results, failure) -> {
-            if (failure != null) {
-                queue.close();
+    static Destination remote(PeerId peer, Part<RpcClient> rpc, Workers callers, Runnable onEnd) {
+        BlockQueue queue = new BlockQueue(BlockBuffer.CAPACITY_BYTES);
+        CompletableFuture<Cursor<Void>> call = new CompletableFuture<>();
+        CompletableFuture<Void> stored = callers.call(BUSY, () -> {
+            try (Cursor<Void> results = rpc.get().stream(peer, RpcMethods.IPFS_BLOCK_STREAM, queue, Duration.ZERO)) {
+                call.complete(results);
+                return results.next();
             }
         });
         return new QueuedDestination(
-                queue,
-                () -> call.thenCompose(results -> waiters.call(BUSY, () -> awaitEnd(results))),
-                () -> call.thenAccept(Cursor::close));
+                queue, stored.whenComplete((none, failure) -> onEnd.run()), () -> call.thenAccept(Cursor::close));
     }
 
-    /** The call has no rows; it ends or fails. */
-    private static @Nullable Void awaitEnd(Cursor<Void> results) {
-        try (results) {
-            return results.next();
-        }
+    /** A stream that was not opened, because it would exceed a limit. */
+    static Destination refused(String limit) {
+        return new QueuedDestination(
+                new BlockQueue(0), CompletableFuture.failedFuture(Backpressure.refusal(limit)), () -> {});
     }
 
     @Override
@@ -112,14 +98,9 @@ final class QueuedDestination implements Destination {
     }
 
     @Override
-    public Duration stallLimit() {
-        return STALL_LIMIT;
-    }
-
-    @Override
     public CompletableFuture<Void> end() {
         queue.end();
-        return result.get();
+        return result;
     }
 
     @Override

@@ -16,6 +16,7 @@ package org.pinion.adder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
@@ -147,7 +148,7 @@ final class ShardedSession implements Session {
         LinkDag dag = LinkDag.of(shards);
         try (Delivery delivery = new Delivery(this::here, ports.destinations())) {
             dag.forEach(delivery);
-            delivery.finish();
+            delivery.finish(List.of(dag.root()), peers -> Map.of());
         }
         String name = options.name() + "-clusterDAG";
         output.added(new Added(name, dag.root(), 0, totalBytes, List.of()));

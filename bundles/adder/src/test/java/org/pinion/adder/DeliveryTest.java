@@ -31,17 +31,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.common.Waits;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.itests.testkit.Await;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.replication.PushStream;
 import org.pinion.spi.replication.PushTicket;
+import org.pinion.toolkit.internal.MemberState;
 
 /** Which connection the blocks take, and what happens to holders that stall. */
 @Timeout(120)
@@ -268,5 +274,100 @@ class DeliveryTest {
 
         assertThat(lines.get(0).allocations()).containsExactly(cluster.self);
         assertThat(cluster.pins.get(0).allocations()).containsExactly(cluster.self, cluster.other);
+    }
+
+    @Test
+    @Tag("slow")
+    void aBusyHolderBeyondTheMinimumIsAwaited() throws Exception {
+        cluster.store(cluster.other).refusals.set(8);
+        cluster.clockStepNanos = TimeUnit.SECONDS.toNanos(5);
+        Params params = new Params();
+        params.pin = PinOptions.builder().replication(1, 2).build();
+
+        cluster.adder.add(new Source().text("f", "small"), params.get(), lines::add);
+
+        assertThat(lines.get(0).allocations()).containsExactly(cluster.self, cluster.other);
+    }
+
+    @Test
+    @Tag("slow")
+    void theWaitForABusyHolderEndsWithAnErrorThatInvitesARetry() {
+        cluster.allocations = List.of(cluster.other);
+        cluster.ranking = cluster.allocations;
+        cluster.store(cluster.other).refusals.set(Integer.MAX_VALUE);
+        cluster.clockStepNanos = TimeUnit.SECONDS.toNanos(160);
+
+        assertThatThrownBy(() -> add(100))
+                .hasMessageContaining("was busy for 300 s")
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+        assertThat(cluster.pins).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void aHolderThatIsSlowButProgressesIsAwaited() throws Exception {
+        cluster.store(cluster.other).beforeBlock = () -> {
+            Waits.pause(Duration.ofMillis(300), resume);
+            cluster.clockSkipNanos.addAndGet(TimeUnit.SECONDS.toNanos(25));
+        };
+
+        assertThat(add(2 << 20)).containsExactly(cluster.self, cluster.other);
+    }
+
+    @Test
+    @Tag("slow")
+    void anAddThatIsQueuedAtOneHolderEndsItsStreamAtTheOther() throws Exception {
+        TestCluster.Store own = cluster.store(cluster.self);
+        TestCluster.Store queued = cluster.store(cluster.other);
+        own.beforeBlock = () -> own.complete = false;
+        // The second stream gets its turn only when the adder's node is free, as if an add in the other direction
+        // waited for that.
+        queued.beforeBlock = () -> {
+            if (queued.blocks.size() == 15) {
+                Await.until(
+                        "the other stream ends",
+                        Duration.ofSeconds(15),
+                        () -> own.blocks.size() > 15 && own.complete ? "" : "it is open",
+                        () -> "");
+            }
+        };
+
+        assertThat(add(LARGE_BYTES)).containsExactly(cluster.self, cluster.other);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FOLLOWER, ''", "MEMBER, is not a trusted peer with cluster.private"})
+    void aPeerThatDoesNotCountIsNeitherAwaitedNorAReplacement(MemberState.Role role, String refusal) throws Exception {
+        cluster.members.set(cluster.other, role, true, refusal);
+        TestCluster.Store store = cluster.store(cluster.other);
+
+        assertThat(add(100)).containsExactly(cluster.self);
+        assertThat(cluster.pins.get(0).allocations()).containsExactly(cluster.self, cluster.other);
+
+        cluster.allocations = List.of(cluster.self);
+        cluster.store(cluster.self).room = 0;
+        assertThatThrownBy(() -> add(200)).hasMessageContaining("the disk is full");
+        assertThat(store.blocks).isEmpty();
+    }
+
+    @Test
+    void followersGetTheBlocksIfNoMemberIsAllocated() throws Exception {
+        cluster.members.set(cluster.other, MemberState.Role.FOLLOWER, true, "");
+        cluster.allocations = List.of(cluster.other);
+        TestCluster.Store store = cluster.store(cluster.other);
+
+        assertThat(add(100)).containsExactly(cluster.other);
+
+        store.room = 0;
+        assertThat(add(200)).containsExactly(cluster.self);
+    }
+
+    @Test
+    void anAddFailsWithTheReasonIfNoAllocatedPeerMayHoldContent() {
+        cluster.members.set(cluster.other, MemberState.Role.REMOVED, true, "was removed");
+        cluster.allocations = List.of(cluster.other);
+
+        assertThatThrownBy(() -> add(100)).hasMessageContaining(cluster.other + " was removed");
     }
 }

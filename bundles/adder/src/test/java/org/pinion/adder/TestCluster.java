@@ -15,7 +15,6 @@ package org.pinion.adder;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,14 +49,20 @@ import org.pinion.spi.rpc.NodeWithMeta;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcException;
 import org.pinion.spi.rpc.RpcMethod;
+import org.pinion.toolkit.internal.Members;
 
 /** A cluster in memory around one adder: what was pinned, and the blocks of every peer. */
 final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
+    /** The response of a peer beside Kubo, also of release 0.2.0, that has no free block stream. */
+    private static final String KUBO_BUSY =
+            "too many concurrent requests to the IPFS node: ipfsconnector.ipfshttp.put: 64 tasks run and 0 wait; no more fit";
+
     final PrivateKey key = PrivateKey.generate(KeyType.ED25519);
     final PeerId self = PeerId.of(key);
     final PeerId other = PeerId.of(PrivateKey.generate(KeyType.ED25519));
     final Map<PeerId, Store> stores = new ConcurrentHashMap<>();
-    final List<Pin> pins = new ArrayList<>();
+    final List<Pin> pins = new CopyOnWriteArrayList<>();
+    final TestMembers members = new TestMembers();
     final ExecutorsComponent executors = new ExecutorsComponent();
     final TestServices services = new TestServices();
     final AtomicInteger ticketRequests = new AtomicInteger();
@@ -80,6 +86,7 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
     int pinRoom = Integer.MAX_VALUE;
 
     TestCluster() {
+        services.put(Members.class, members.service());
         services.put(Pinset.class, this);
         services.put(RpcClient.class, this);
         services.put(IpfsBlocks.class, store(self));
@@ -122,12 +129,19 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
         /** Blocks that are taken before it fails. */
         int room = Integer.MAX_VALUE;
         /** Whether the stream ended as it should. */
-        boolean complete;
+        volatile boolean complete;
 
         Runnable beforeBlock = () -> {};
 
+        /** How many further streams it refuses as busy. */
+        final AtomicInteger refusals = new AtomicInteger();
+
         @Override
         public CompletableFuture<Void> putBlocks(Cursor<Block> source) {
+            if (refusals.getAndDecrement() > 0) {
+                source.close();
+                return CompletableFuture.failedFuture(new ClusterException(ErrorCode.UNAVAILABLE, KUBO_BUSY));
+            }
             return CompletableFuture.runAsync(() -> {
                 try (source) {
                     for (Block block = source.next(); block != null; block = source.next()) {

@@ -191,7 +191,7 @@ final class TaskPool {
         }
     }
 
-    /** Counts a task that does not fit. */
+    /** Counts a task that does not fit. The adders of other peers recognize a busy holder by the end of this message. */
     RejectedExecutionException full(String why) {
         refused.incrementAndGet();
         return new RejectedExecutionException(name + ": " + why + "; no more fit");

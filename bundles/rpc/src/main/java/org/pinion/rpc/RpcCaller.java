@@ -53,7 +53,10 @@ import org.pinion.spi.rpc.RpcMethod;
 public final class RpcCaller implements RpcClient {
     private static final int MAX_CALLS = 64;
     private static final int MAX_WAITING = 1024;
-    private static final int MAX_SENDERS = 64;
+
+    /** The adder uses up to 192 for as long as its uploads last, and each query needs one for a moment. */
+    private static final int MAX_SENDERS = 320;
+
     private static final Duration DIAL = Duration.ofSeconds(15);
     /** Stands for "no limit": longer than any peer runs, short enough for nanoseconds. */
     private static final Duration FOR_EVER = Duration.ofDays(3650);
@@ -299,6 +302,8 @@ public final class RpcCaller implements RpcClient {
                 Frames.Response response = Frames.readResponse(in);
                 if (response.failed()) {
                     ended = true;
+                    // The peer reads no further arguments, so their sender would wait for flow control.
+                    stream.reset(Stream.RESET_NONE);
                     throw response.exception();
                 }
                 R value = read(in, method.result());

@@ -193,13 +193,41 @@ class BlockPushTest {
                 CompletableFuture<Wire> forwarding = silent.acceptAsLast();
                 List<PushStream> streams = chain(ticket(first), silent.ticket());
                 forwarded.add(forwarding.join());
-                send(blocks, streams);
+                // Each push uses a whole window, as those of different senders do.
+                blocks.forEach(block -> streams.forEach(stream -> stream.send(block)));
                 awaitStored(streams.subList(0, 1));
             }
 
             assertThatThrownBy(() -> forwarded.get(11).in().readAllBytes()).hasMessageContaining("reset");
             assertThat(forwarded.get(0).in().readAllBytes().length).isGreaterThan(15 << 18);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void pushesToOneHolderShareWhatTheyMayHaveInTransit() throws Exception {
+        List<PushStream> streams = new ArrayList<>();
+        try (ScriptedPushPeer silent = new ScriptedPushPeer()) {
+            for (int i = 0; i < 12; i++) {
+                CompletableFuture<Wire> accepted = silent.acceptAlone();
+                streams.addAll(chain(silent.ticket()));
+                accepted.join();
+            }
+            PushStream stream = streams.remove(0);
+
+            assertThat(fill(stream)).isBetween(2L << 20, 5L << 19);
+
+            streams.forEach(PushStream::abort);
+            assertThat(fill(stream)).isBetween(4L << 20, 9L << 19);
+        }
+    }
+
+    /** Sends until the window is full, and returns the backlog. */
+    private long fill(PushStream stream) throws InterruptedException {
+        while (stream.awaitCapacity(Duration.ZERO)) {
+            assertThat(stream.send(file.get(0))).isTrue();
+        }
+        return stream.backlogBytes();
     }
 
     @Test

@@ -132,6 +132,17 @@ final class ScriptedPushPeer implements AutoCloseable {
         });
     }
 
+    /** Accepts a push as the only holder; never reads a block. */
+    CompletableFuture<Wire> acceptAlone() {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                return accept(TICKET);
+            } catch (IOException | InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+    }
+
     private Wire accept(int credential) throws IOException, InterruptedException {
         Wire wire = new Wire(allInbound.take());
         wire.expect(credential);

@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipld.dag.Block;
 import org.pinion.libp2p.api.Stream;
@@ -34,12 +35,19 @@ import org.pinion.spi.replication.PushStream;
  */
 final class PushSender implements PushStream {
 
-    /** The unacknowledged bytes at which the adder waits. All holders of an add share the arrays. */
+    /** The most unacknowledged bytes at which the adder waits. All holders of an add share the arrays. */
     static final long WINDOW_BYTES = 4 << 20;
+
+    /** What a holder reads ahead of its disk, and more than it leaves unacknowledged. */
+    private static final long MIN_WINDOW_BYTES = 1 << 20;
+
+    /** What all pushes to one holder share beyond that. Its host resets streams when too many bytes wait for their readers. */
+    private static final long SHARED_WINDOW_BYTES = 12 << 20;
 
     private final PushDialer.Accepted holder;
     private final PushWriter writer;
     private final Lane lane;
+    private final IntSupplier pushesToHolder;
     private final Runnable onForwardingFailed;
     private final CompletableFuture<Void> stored = new CompletableFuture<>();
     private final ReentrantLock lock = new ReentrantLock();
@@ -55,11 +63,13 @@ final class PushSender implements PushStream {
      * Prepares a push on a stream whose ticket was accepted.
      *
      * @param lane handles the holder's responses, which may cause writes
+     * @param pushesToHolder how many pushes run from this node to that holder; at least 1
      */
-    PushSender(PushDialer.Accepted holder, Lane lane, Runnable onForwardingFailed) {
+    PushSender(PushDialer.Accepted holder, Lane lane, IntSupplier pushesToHolder, Runnable onForwardingFailed) {
         this.holder = holder;
         this.writer = new PushWriter(holder.stream());
         this.lane = lane;
+        this.pushesToHolder = pushesToHolder;
         this.onForwardingFailed = onForwardingFailed;
     }
 
@@ -76,7 +86,8 @@ final class PushSender implements PushStream {
         lock.lock();
         try {
             long left = timeout.toNanos();
-            while (backlogBytes >= WINDOW_BYTES && !stored.isDone()) {
+            long window = Math.min(WINDOW_BYTES, MIN_WINDOW_BYTES + SHARED_WINDOW_BYTES / pushesToHolder.getAsInt());
+            while (backlogBytes >= window && !stored.isDone()) {
                 if (left <= 0) {
                     return false;
                 }
@@ -143,9 +154,11 @@ final class PushSender implements PushStream {
                 String reason = error == null
                         ? "the stream ended"
                         : ClusterException.of(error).getMessage();
+                String text = "the push to IPFS node " + holder.stream().remotePeer() + " broke off: " + reason;
                 fail(
-                        ErrorCode.TIMEOUT,
-                        "the push to IPFS node " + holder.stream().remotePeer() + " broke off: " + reason);
+                        error == null
+                                ? new ClusterException(ErrorCode.TIMEOUT, text)
+                                : new ClusterException(ErrorCode.TIMEOUT, text, error));
             } else if (!lane.executeAlways(() -> respond(message.get()))) {
                 fail(ErrorCode.UNAVAILABLE, IpfsNetwork.BUSY);
             }
@@ -222,9 +235,13 @@ final class PushSender implements PushStream {
     }
 
     private void fail(ErrorCode code, String reason) {
+        fail(new ClusterException(code, reason));
+    }
+
+    private void fail(ClusterException failure) {
         lock.lock();
         try {
-            if (stored.completeExceptionally(new ClusterException(code, reason))) {
+            if (stored.completeExceptionally(failure)) {
                 holder.stream().reset(Stream.RESET_NONE);
                 unacknowledged.clear();
                 changed.signal();

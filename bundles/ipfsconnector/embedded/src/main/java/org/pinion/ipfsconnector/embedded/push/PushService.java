@@ -78,6 +78,9 @@ public final class PushService implements BlockPush, AutoCloseable {
     /** The running pushes to this node by their forward keys; bounded by the workers of {@link #store}. */
     private final Map<String, CompletableFuture<Stream>> forwarders = new ConcurrentHashMap<>();
 
+    /** The number of running pushes from this node, by holder. */
+    private final Map<PeerId, Integer> outbound = new ConcurrentHashMap<>();
+
     /** When forwarding failed. */
     private final Map<ChainLink, Long> failedLinks = new ConcurrentHashMap<>();
 
@@ -147,13 +150,17 @@ public final class PushService implements BlockPush, AutoCloseable {
     private PushStream start(PushDialer.Accepted holder, ChainPosition position) {
         PeerId node = holder.stream().remotePeer();
         PeerId previous = position.previous();
-        PushSender sender = new PushSender(holder, lane, () -> {
+        PushSender sender = new PushSender(holder, lane, () -> outbound.getOrDefault(node, 1), () -> {
             if (previous != null && failedLinks.size() < MAX_FAILED_LINKS) {
                 failedLinks.put(new ChainLink(previous, node), nanoTime.getAsLong());
             }
         });
         Registration retention = network.retain(node);
-        sender.start(position).whenComplete((none, failure) -> retention.close());
+        outbound.merge(node, 1, Integer::sum);
+        sender.start(position).whenComplete((none, failure) -> {
+            outbound.computeIfPresent(node, (id, count) -> count == 1 ? null : Integer.valueOf(count - 1));
+            retention.close();
+        });
         return sender;
     }
 
