@@ -90,6 +90,11 @@ public final class ClusterClient extends ClusterTopics
         return new ListCalls(http);
     }
 
+    /** The calls that tell whether pins are stored, and wait for that. They use this client's connections. */
+    public StorageCalls storage() {
+        return new StorageCalls(this);
+    }
+
     /** The calls that replace, merge or edit the options of existing pins. They use this client's connections. */
     public PinEditCalls pinEdits() {
         return new PinEditCalls(http);

@@ -34,7 +34,7 @@ public record AwaitedStatus(TrackerStatus target, int limit) {
     public static List<Option> options() {
         return List.of(
                 Option.flag("print the pin instead of its status", "no-status", "ns"),
-                Option.flag("wait until the content is pinned or unpinned", "wait", "w"),
+                Option.flag("wait until the content has its minimum of copies, or is unpinned", "wait", "w"),
                 Option.number("0", "wait for this many peers only", "wait-limit", "wl"),
                 Option.duration("0s", "stop waiting after this duration, for example 30s", "wait-timeout", "wt"));
     }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.events.Event;
+import org.pinion.spi.stored.StorageStatus;
 
 /**
  * The pin set for one user. Pins and adds are requests in the user's name, one for each CID, and an unpin ends all of the user's
@@ -43,4 +44,12 @@ public interface PinView {
      * CIDs that they have requested, and nothing else.
      */
     Optional<Event> visible(Event event);
+
+    /**
+     * The copies of a pin as they count for the user: it is not stored until the quota has admitted the user's request, and a refused request
+     * has failed.
+     *
+     * @throws org.pinion.spi.ClusterException {@code NOT_FOUND} unless the user has requested the CID or sees all pins
+     */
+    StorageStatus visible(Cid cid, StorageStatus shared);
 }

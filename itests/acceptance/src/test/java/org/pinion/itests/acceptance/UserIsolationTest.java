@@ -161,6 +161,8 @@ class UserIsolationTest {
                 "POST /pins/$/recover",
                 "POST /pins/$/recover?local=true",
                 "POST /pins/$/sync",
+                "GET /pins/$/stored",
+                "GET /pins/$/stored?wait=true",
                 "DELETE /pins/$",
                 "DELETE /pins/ipfs/$",
                 "POST /pins/bafkqaaa?pin-update=$",

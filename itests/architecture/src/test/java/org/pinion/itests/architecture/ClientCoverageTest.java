@@ -58,6 +58,8 @@ class ClientCoverageTest {
             "Events Last-Event-ID",
             // The client adds these once a lookup has found blocks, which UploadsTest covers.
             "NameUpload (format|user-allocations)",
+            // The client waits at the route Stored, because older peers would ignore these.
+            "(Add|Pin|PinPath) (wait|wait-timeout)",
             // These are for browsers and terminals.
             "Content(Cat|Tar|Car) filename",
             ".* ask");

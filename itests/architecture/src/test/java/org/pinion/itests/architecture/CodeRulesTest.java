@@ -46,7 +46,7 @@ class CodeRulesTest {
         noClasses()
                 .that()
                 .haveNameNotMatching(
-                        "org\\.pinion\\.(cli\\.follow\\.Pause|client\\.(AddConfirmation|command\\.Invocation))")
+                        "org\\.pinion\\.(cli\\.follow\\.Pause|client\\.(AddConfirmation|pin\\.StatusPolling|command\\.Invocation))")
                 .should()
                 .callMethodWhere(call("java.lang.Thread", "sleep"))
                 .check(code);

@@ -13,9 +13,11 @@
  */
 package org.pinion.access.requests;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinView;
@@ -26,10 +28,14 @@ import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.RequestedPinStore;
+import org.pinion.spi.config.Secrets;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.stored.StorageStatus;
 
 /** Implements {@link PinView}. */
 final class UserView implements PinView {
@@ -106,5 +112,24 @@ final class UserView implements PinView {
             return Optional.of(new Event(added ? "pin_added" : "pin_removed", Map.of("pin", pin)));
         }
         return Optional.empty();
+    }
+
+    @Override
+    public StorageStatus visible(Cid cid, StorageStatus shared) {
+        Request request = new OwnPins(sources, caller).request(cid);
+        if (request == null && !caller.seesAllPins()) {
+            throw OwnPins.notPinned();
+        }
+        if (request == null || (request.holdsPin() && (request.size() != Request.UNCHECKED || !shared.isStored()))) {
+            return shared;
+        }
+        Parts parts = sources.services.parts();
+        PeerId self = parts.of(Secrets.class).get().peerId();
+        var obstacle = new StorageStatus.MissingCopy(
+                self,
+                parts.of(PeerNames.class).get().name(self),
+                request.holdsPin() ? "checking the quota" : request.refusal(),
+                !request.holdsPin());
+        return new StorageStatus(0, request.holdsPin() ? shared.required() : 1, List.of(obstacle), List.of());
     }
 }

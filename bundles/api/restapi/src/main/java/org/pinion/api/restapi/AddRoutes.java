@@ -21,6 +21,7 @@ import static org.pinion.spi.endpoint.Parameter.query;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,9 +122,11 @@ final class AddRoutes {
     private final Part<Adder> lookupProvider;
     private final Part<UploadLookups> lookups;
     private final Executors executors;
+    private final StorageRoutes storage;
     private final Semaphore slots = new Semaphore(MAX_ADDS);
 
-    AddRoutes(Parts parts, Executors executors) {
+    AddRoutes(Parts parts, Executors executors, StorageRoutes storage) {
+        this.storage = storage;
         adder = new CallerPart<>(parts, Adder.class);
         lookupProvider = parts.of(Adder.class);
         lookups = parts.of(UploadLookups.class);
@@ -140,6 +143,7 @@ final class AddRoutes {
                         .parameters(IMPORT_OPTIONS)
                         .parameters(CommonParameters.PIN_OPTIONS)
                         .parameters(MergeParameters.ALL)
+                        .parameters(WaitParameters.ALL)
                         .request(new Payload("multipart/form-data", FILES))
                         .response(Payload.lines(Schemas.ADDED_OUTPUT))
                         .rawOf(AddRoutes::limited),
@@ -179,6 +183,10 @@ final class AddRoutes {
         AddParams params = AddQuery.read(request, executors.clock().instant());
         boolean streamed = PinParameters.bool(request, "stream-channels", true);
         PinMerge merge = MergeParameters.of(request);
+        Duration wait = WaitParameters.timeout(exchange);
+        if (wait != null && params.noPin()) {
+            throw PinParameters.bad("parameter wait needs a pin, so it cannot go with no-pin=true");
+        }
         PartSource source = new PartSource(parts);
         try {
             source.begin();
@@ -186,7 +194,12 @@ final class AddRoutes {
             throw PinParameters.bad(String.valueOf(e.getMessage()));
         }
         AddRequest call = new AddRequest(exchange, params, merge);
-        return streamed ? stream(exchange, source, call, lines) : collect(exchange, source, call);
+        if (!streamed) {
+            return collect(exchange, source, call, wait);
+        }
+        return wait == null
+                ? stream(exchange, source, call, lines)
+                : streamAndWait(exchange, source, call, lines, wait);
     }
 
     /** Runs one add, and reports the roots that a merge found in the pin set. */
@@ -205,7 +218,7 @@ final class AddRoutes {
             this.merge = merge;
         }
 
-        void run(AddSource source, AddOutput output) throws IOException {
+        Cid run(AddSource source, AddOutput output) throws IOException {
             Adder chosen = merge == null
                     ? adder.get(exchange.caller())
                     : mergingAdder.get(exchange.caller()).merging(merge, this::found);
@@ -214,7 +227,9 @@ final class AddRoutes {
                     && chosen instanceof ReplacingAdder reporting) {
                 chosen = reporting.replacing(result -> replaced = result.replaced());
             }
-            exchange.auditTarget(chosen.add(source, params, output).toString());
+            Cid root = chosen.add(source, params, output);
+            exchange.auditTarget(root.toString());
+            return root;
         }
 
         private void found(Cid root) {
@@ -262,6 +277,28 @@ final class AddRoutes {
         return exchange.write(ByteBuffer.allocate(0));
     }
 
+    /** Each line waits for its successor, and the last one until the pin is stored, so that a failed wait never ends with the root. */
+    private CompletionStage<Void> streamAndWait(
+            Exchange exchange, PartSource source, AddRequest call, AddLines lines, Duration timeout)
+            throws IOException {
+        JsonBuffer held = Replies.buffer(exchange, LINE_BYTES);
+        Cid root;
+        try (lines) {
+            root = call.run(source, added -> {
+                if (held.size() > 0) {
+                    begin(exchange);
+                    lines.add(out -> out.append(held));
+                    held.clear();
+                }
+                call.write(held, added);
+            });
+        }
+        return storage.await(exchange, root, timeout, () -> begin(exchange)).thenCompose(stored -> {
+            begin(exchange);
+            return exchange.write(held.raw('\n').view());
+        });
+    }
+
     private static void begin(Exchange exchange) {
         if (!exchange.isCommitted()) {
             head(exchange).header("X-Chunked-Output", "1").announceTrailer(Replies.STREAM_ERROR);
@@ -274,7 +311,8 @@ final class AddRoutes {
                 .header("Connection", "close");
     }
 
-    private CompletionStage<Void> collect(Exchange exchange, PartSource source, AddRequest call) throws IOException {
+    private CompletionStage<Void> collect(
+            Exchange exchange, PartSource source, AddRequest call, @Nullable Duration wait) throws IOException {
         JsonBuffer all = Replies.buffer(exchange, LINE_BYTES);
         AddOutput output = added -> {
             if (all.size() > MAX_BUFFERED_BYTES) {
@@ -286,8 +324,9 @@ final class AddRoutes {
             call.write(all, added);
         };
         Checked checked = new Checked(source);
+        Cid root;
         try {
-            call.run(checked, output);
+            root = call.run(checked, output);
         } catch (ClusterException e) {
             // what only shows while content is added is 500 here, as clients of the reference know it
             throw checked.begun && e.code() == ErrorCode.BAD_REQUEST
@@ -295,7 +334,7 @@ final class AddRoutes {
                     : e;
         }
         all.raw(all.size() == 0 ? "null\n" : "]\n");
-        head(exchange).header("Content-Length", Integer.toString(all.size()));
-        return exchange.write(all.view());
+        head(exchange);
+        return storage.respond(exchange, root, wait, all);
     }
 }

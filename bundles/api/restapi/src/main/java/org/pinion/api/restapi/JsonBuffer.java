@@ -106,6 +106,12 @@ final class JsonBuffer {
         return ByteBuffer.wrap(bytes, 0, size);
     }
 
+    void append(JsonBuffer other) {
+        reserve(other.size);
+        System.arraycopy(other.bytes, 0, bytes, size, other.size);
+        size += other.size;
+    }
+
     /** Text that is JSON already: ASCII only. */
     @SuppressWarnings("deprecation") // copies the low bytes, which is all that ASCII has
     JsonBuffer raw(String ascii) {

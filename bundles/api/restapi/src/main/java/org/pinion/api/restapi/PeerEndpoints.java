@@ -76,6 +76,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
     private final Executors executors;
     private final Parts parts;
     private final ReferenceBinder references;
+    private final StorageRoutes storage;
     private final PinRoutes pins;
     private final EventStreams events;
     private final List<Endpoint> builtIn;
@@ -103,11 +104,13 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         this.executors = executors;
         this.parts = new Parts(context);
         this.references = new ReferenceBinder(parts);
-        this.pins = new PinRoutes(parts, executors);
+        this.storage = new StorageRoutes(parts, executors);
+        this.pins = new PinRoutes(parts, executors, storage);
         this.events = new EventStreams(parts, executors);
         StatusRoutes statuses = new StatusRoutes(parts, pins, executors);
         // Pinion's own endpoints come first, because the end of the list decides between IPFS Cluster's 404 and 405.
         List<Endpoint> all = new ArrayList<>(Declaration.bind(StatusRoutes.syncs(), statuses));
+        all.addAll(Declaration.bind(StorageRoutes.declarations(), storage));
         all.addAll(Declaration.bind(BulkRoutes.declarations(), new BulkRoutes(parts, pins, executors)));
         all.addAll(Declaration.bind(StateRoutes.declarations(), new StateRoutes(parts, executors)));
         all.addAll(Declaration.bind(FollowerTemplateRoute.declarations(), new FollowerTemplateRoute(parts)));
@@ -117,7 +120,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         all.addAll(Declaration.bind(CommandList.declarations(), this));
         // These are in IPFS Cluster's order, which also keeps "recover" from being read as a CID.
         all.addAll(Declaration.bind(PeerRoutes.declarations(), new PeerRoutes(parts, executors)));
-        all.addAll(Declaration.bind(AddRoutes.declarations(), new AddRoutes(parts, executors)));
+        all.addAll(Declaration.bind(AddRoutes.declarations(), new AddRoutes(parts, executors, storage)));
         all.addAll(Declaration.bind(PinRoutes.allocations(), pins));
         all.addAll(Declaration.bind(StatusRoutes.statuses(), statuses));
         all.addAll(Declaration.bind(PinRoutes.changes(), pins));
@@ -349,6 +352,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         running.forEach(InProcessExchange::stop);
         parts.close();
         pins.close();
+        storage.close();
         events.close();
     }
 }

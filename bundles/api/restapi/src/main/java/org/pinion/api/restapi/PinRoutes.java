@@ -13,14 +13,17 @@
  */
 package org.pinion.api.restapi;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -63,6 +66,8 @@ final class PinRoutes implements AutoCloseable {
     /** Lists that are read ahead at once; each holds some megabytes at most. */
     private static final int MOST_READ_AHEAD = 2;
 
+    private static final int DOCUMENT_BYTES = 512;
+
     private final Semaphore readingAhead = new Semaphore(MOST_READ_AHEAD);
     private final Parts parts;
     private final CallerPart<PinStatuses> statuses;
@@ -73,9 +78,11 @@ final class PinRoutes implements AutoCloseable {
     private final Part<SizeReports> sizes;
     private final Part<PinRequests> requests;
     private final Executors executors;
+    private final StorageRoutes storage;
     private final PinDispatcher dispatcher;
 
-    PinRoutes(Parts parts, Executors executors) {
+    PinRoutes(Parts parts, Executors executors, StorageRoutes storage) {
+        this.storage = storage;
         this.parts = parts;
         statuses = new CallerPart<>(parts, PinStatuses.class);
         pinset = new CallerPart<>(parts, Pinset.class);
@@ -142,6 +149,7 @@ final class PinRoutes implements AutoCloseable {
                 .parameters(CommonParameters.PIN_OPTIONS)
                 .parameters(MergeParameters.ALL)
                 .parameters(MergeParameters.EDIT)
+                .parameters(WaitParameters.ALL)
                 .response(Payload.json(Schemas.PIN))
                 .completedBy((self, builder) -> builder.raw(self.dispatcher)));
         Parameter rest = Parameter.path("path", "A CID or name, optionally followed by a path below it");
@@ -154,6 +162,7 @@ final class PinRoutes implements AutoCloseable {
                     .parameters(rest)
                     .parameters(CommonParameters.PIN_OPTIONS)
                     .parameters(MergeParameters.ALL)
+                    .parameters(WaitParameters.ALL)
                     .response(Payload.json(Schemas.PIN))
                     .rawOf((self, exchange) -> self.pinPath(exchange, space)));
             endpoints.add(Endpoint.delete("UnpinPath", path, "Resolves a path and unpins its CID")
@@ -254,10 +263,12 @@ final class PinRoutes implements AutoCloseable {
         Cid cid = hash(exchange);
         PinOptions options = options(exchange);
         PinMerge merge = MergeParameters.of(exchange.request());
+        Duration wait = WaitParameters.timeout(exchange);
         if (merge != null) {
             Pin pin = Pin.of(cid, options);
             return merged(
                     exchange,
+                    wait,
                     MergeParameters.isEdit(exchange.request())
                             ? edit(exchange.caller(), pin, merge, permit)
                             : merger.call(exchange.caller(), permit, pins -> pins.merge(pin, merge)));
@@ -266,6 +277,7 @@ final class PinRoutes implements AutoCloseable {
             Pin pin = Pin.of(cid, options);
             return reported(
                     exchange,
+                    wait,
                     pinset.call(
                             exchange.caller(),
                             permit,
@@ -273,18 +285,17 @@ final class PinRoutes implements AutoCloseable {
                                     ? replacer.replace(pin)
                                     : unreported(pins.pin(pin))));
         }
-        return Replies.later(
-                exchange,
-                pinset.call(exchange.caller(), permit, pins -> pins.pin(Pin.of(cid, options))),
-                (out, pin) -> JsonRecords.pin(out, pin, true));
+        return pinset.call(exchange.caller(), permit, pins -> pins.pin(Pin.of(cid, options)))
+                .thenCompose(pin -> respond(exchange, cid, wait, out -> JsonRecords.pin(out, pin, true)));
     }
 
-    private static CompletionStage<Void> merged(Exchange exchange, CompletionStage<PinMerger.Result> merge) {
+    private CompletionStage<Void> merged(
+            Exchange exchange, @Nullable Duration wait, CompletionStage<PinMerger.Result> merge) {
         return merge.thenCompose(result -> {
             if (result.alreadyPinned()) {
                 exchange.header(MergeParameters.ALREADY_PINNED, "true");
             }
-            return Replies.document(exchange, 200, out -> JsonRecords.pin(out, result.pin(), true));
+            return respond(exchange, result.pin().cid(), wait, out -> JsonRecords.pin(out, result.pin(), true));
         });
     }
 
@@ -293,12 +304,15 @@ final class PinRoutes implements AutoCloseable {
         IpfsPath path = path(exchange, space);
         PinOptions options = options(exchange);
         PinMerge merge = MergeParameters.of(exchange.request());
+        Duration wait = WaitParameters.timeout(exchange);
         if (merge != null) {
             return merged(
-                    exchange, merger.call(exchange.caller(), pins -> pins.mergePath(path.toString(), options, merge)));
+                    exchange,
+                    wait,
+                    merger.call(exchange.caller(), pins -> pins.mergePath(path.toString(), options, merge)));
         }
         boolean wantsReport = MergeParameters.wantsReport(exchange.request());
-        return reported(exchange, change(exchange, pins -> {
+        return reported(exchange, wait, change(exchange, pins -> {
             Optional<Pin> bare = path.bareCid().map(cid -> Pin.of(cid, options));
             return wantsReport && pins instanceof PinReplacer replacer
                     ? bare.map(replacer::replace).orElseGet(() -> replacer.replacePath(path.toString(), options))
@@ -310,11 +324,21 @@ final class PinRoutes implements AutoCloseable {
         return written.thenApply(pin -> new PinMerger.Result(pin, false));
     }
 
-    private static CompletionStage<Void> reported(Exchange exchange, CompletionStage<PinMerger.Result> written) {
-        return Replies.later(
+    private CompletionStage<Void> reported(
+            Exchange exchange, @Nullable Duration wait, CompletionStage<PinMerger.Result> written) {
+        return written.thenCompose(result -> respond(
                 exchange,
-                written,
-                (out, result) -> out.value(json -> out.pins().submittedPin(json, result.pin(), result.replaced())));
+                result.pin().cid(),
+                wait,
+                out -> out.value(json -> out.pins().submittedPin(json, result.pin(), result.replaced()))));
+    }
+
+    private CompletionStage<Void> respond(
+            Exchange exchange, Cid cid, @Nullable Duration wait, Consumer<JsonBuffer> pin) {
+        JsonBuffer out = Replies.buffer(exchange, DOCUMENT_BYTES);
+        pin.accept(out);
+        exchange.header("Content-Type", "application/json");
+        return storage.respond(exchange, cid, wait, out.raw('\n'));
     }
 
     private CompletionStage<Void> unpin(Exchange exchange) {

@@ -53,6 +53,7 @@ assert [pin.name for pin in lines(models.Pin, call("allocations", meta=meta))] =
 assert len(lines(models.GlobalPinInfo, call("status_all", local=True))) == 2
 assert call("allocation", one).name == "first"
 call("under_replicated")
+assert lines(models.StorageReport, call("stored", one, wait=True))[-1].stored
 for operation in ("status", "recover", "sync"):
     assert call(operation, one).cid == one
 for operation in ("recover_all", "sync_all"):

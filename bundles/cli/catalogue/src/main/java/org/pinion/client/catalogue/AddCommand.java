@@ -33,8 +33,6 @@ import org.pinion.client.command.Option;
 import org.pinion.client.pin.PinFlags;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddOutput.Added;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
@@ -130,9 +128,8 @@ final class AddCommand {
         if (pinned != null) {
             PinEdits.warn(call, pinned, replaced);
         }
-        Added root = last;
-        if (call.flag("wait") && !params.noPin() && root != null && root.cid() != null) {
-            StatusWait.until(call, root.cid(), TrackerStatus.PINNED, fewest(root.cid(), params));
+        if (call.flag("wait") && !params.noPin() && pinned != null) {
+            StatusWait.untilStored(call, pinned);
         }
         if (pinned != null) {
             earlier.succeededBy(pinned);
@@ -304,15 +301,6 @@ final class AddCommand {
         }
         if (!Files.isReadable(file) && !Files.isSymbolicLink(file)) {
             throw call.failed("", path + ": permission denied" + around.where());
-        }
-    }
-
-    /** How many copies the pin must have, as the cluster filled it in. */
-    private int fewest(Cid cid, AddParams params) {
-        try {
-            return call.pins().allocation(cid).options().replicationMin();
-        } catch (ApiException | ClusterException notPinned) {
-            return params.pin().replicationMin();
         }
     }
 }

@@ -14,77 +14,116 @@
 package org.pinion.client.catalogue;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.pinion.client.pin.AwaitedStatus;
+import org.pinion.client.pin.PinWaitException;
+import org.pinion.client.pin.StatusPolling;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 
-/** What happens after a pin was changed: waiting for a status if that is wanted, then printing. */
+/** What happens after a pin was changed: waiting if that is wanted, then printing. All pins of a command share its time limit. */
 final class StatusWait {
-    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration SETTLING = Duration.ofSeconds(1);
 
-    private StatusWait() {}
+    private final CommandRun call;
+    private final Duration timeout;
+    private final StatusPolling polling;
+
+    private StatusWait(CommandRun call) {
+        this.call = call;
+        Duration given = call.duration("wait-timeout");
+        // For IPFS Cluster, a second and less is no limit.
+        timeout = call.isLenient() && given.compareTo(SETTLING) <= 0 ? Duration.ZERO : given;
+        polling = new StatusPolling(timeout);
+    }
 
     /** Waits if wanted, then prints status or pin of each. */
     static void finish(CommandRun call, List<Pin> pins, TrackerStatus target) {
-        boolean pinned = target == TrackerStatus.PINNED;
-        Instant started = call.now();
-        boolean rested = false;
+        StatusWait wait = new StatusWait(call);
+        boolean untilStored = call.flag("wait") && target == TrackerStatus.PINNED && !call.given("wait-limit");
+        if (untilStored) {
+            wait.stored(pins.stream().map(Pin::cid).toList());
+        }
         for (Pin pin : pins) {
-            GlobalPinInfo last = null;
-            if (call.flag("wait")) {
-                int fewest = pinned ? pin.options().replicationMin() : 0;
-                int limit = call.given("wait-limit") ? call.number("wait-limit") : fewest;
-                last = until(call, pin.cid(), new AwaitedStatus(target, limit), started, rested);
-                rested = true;
+            Cid cid = pin.cid();
+            if (call.flag("wait") && !untilStored) {
+                wait.poll(cid, new AwaitedStatus(target, call.number("wait-limit")));
             }
             if (call.flag("no-status") || call.flag("quiet")) {
-                PinCommands.print(call, pin, pinned);
-                continue;
+                PinCommands.print(call, pin, target == TrackerStatus.PINNED);
+            } else {
+                call.print(StatusCommands.listing(call).form(call, wait.settledStatus(cid, target)));
             }
-            if (!rested) {
-                // most content has its final status by then
-                call.pause(POLL);
-                rested = true;
-            }
-            GlobalPinInfo shown = last == null ? call.statuses().status(pin.cid(), false) : last;
-            call.print(StatusCommands.listing(call).form(call, shown));
         }
     }
 
-    /**
-     * Polls until enough peers have the status.
-     *
-     * @param limit how many; 0 and less = all
-     */
-    static GlobalPinInfo until(CommandRun call, Cid cid, TrackerStatus target, int limit) {
-        return until(call, cid, new AwaitedStatus(target, limit), call.now(), false);
+    /** Returns when a pin is stored, and otherwise fails with the peers and their reasons. */
+    static void untilStored(CommandRun call, Cid cid) {
+        new StatusWait(call).stored(List.of(cid));
     }
 
-    /** @param rested whether it was waited since the pin was changed, so that a look makes sense at once */
-    private static GlobalPinInfo until(
-            CommandRun call, Cid cid, AwaitedStatus wanted, Instant started, boolean rested) {
-        Duration timeout = call.duration("wait-timeout");
-        // for the reference a second and less is no limit
-        boolean limited = timeout.compareTo(call.isLenient() ? POLL : Duration.ZERO) > 0;
-        for (boolean now = rested; ; now = false) {
-            if (!now) {
-                call.pause(POLL);
+    /** Polls until {@code limit} peers have the status; 0 and less means all. */
+    static void until(CommandRun call, Cid cid, TrackerStatus target, int limit) {
+        new StatusWait(call).poll(cid, new AwaitedStatus(target, limit));
+    }
+
+    private void stored(List<Cid> cids) {
+        if (!(call instanceof ClientRun run)) {
+            cids.forEach(cid -> poll(
+                    cid,
+                    new AwaitedStatus(
+                            TrackerStatus.PINNED,
+                            call.pins().allocation(cid).options().replicationMin())));
+            return;
+        }
+        try {
+            run.client().storage().await(cids, timeout);
+        } catch (PinWaitException e) {
+            throw failure(cids.get(cids.size() - 1), e);
+        }
+    }
+
+    private void poll(Cid cid, AwaitedStatus wanted) {
+        settle();
+        try {
+            while (!polling.hasReached(call.statuses().status(cid, false), wanted)) {
+                polling.pause();
             }
-            if (limited && Duration.between(started, call.now()).compareTo(timeout) >= 0) {
-                throw call.tooLate(cid);
-            }
+        } catch (PinWaitException e) {
+            throw failure(cid, e);
+        }
+    }
+
+    private RuntimeException failure(Cid cid, PinWaitException cause) {
+        String reasons = call.unlessInterrupted(String.valueOf(cause.getMessage()));
+        if (!cause.isTimeout()) {
+            return call.failed("waiting for pin status", reasons);
+        }
+        // Scripts know the line of the timeout from IPFS Cluster, so the reasons get their own.
+        call.note(reasons);
+        return call.tooLate(cid);
+    }
+
+    /** A wait can end before the peers that it does not need have heard of the change. */
+    private GlobalPinInfo settledStatus(Cid cid, TrackerStatus target) {
+        if (call.flag("wait")) {
             GlobalPinInfo info = call.statuses().status(cid, false);
-            String failure = AwaitedStatus.failure(info);
-            if (!failure.isEmpty()) {
-                throw call.failed("waiting for pin status", failure);
-            }
-            if (wanted.isReached(info)) {
+            if (new AwaitedStatus(target, 0).isReached(info)
+                    || polling.elapsed().compareTo(SETTLING) >= 0) {
                 return info;
             }
+        }
+        settle();
+        return call.statuses().status(cid, false);
+    }
+
+    /** Most content has its final status a second after the change. */
+    private void settle() {
+        Duration left = SETTLING.minus(polling.elapsed());
+        if (!left.isNegative()) {
+            call.pause(left);
         }
     }
 }

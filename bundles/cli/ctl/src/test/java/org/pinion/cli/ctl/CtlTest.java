@@ -398,8 +398,16 @@ class CtlTest {
         bench.answer("GET /pins/" + CID, status(CID, "pinning"), status(CID, "pinned"));
         assertThat(bench.run("pin", "add", "--wait", CID)).isZero();
         assertThat(bench.out).contains(": PINNED | 2026-11-22T11:00:00Z | Attempts: 0 | Priority: false\n");
-        assertThat(bench.requests.stream().filter(line -> line.startsWith("GET")))
-                .hasSize(2);
+        assertThat(bench.requests.stream().filter(line -> line.matches("GET /pins/" + CID + "(\\?.*)?")))
+                .as("two polls of a peer that cannot wait, and the status that is printed")
+                .hasSize(3);
+        bench.raw(
+                "GET /pins/" + CID + "/stored",
+                "HTTP/1.1 403 Forbidden\r\nConnection: close\r\n\r\n{\"code\":403,\"message\":\"forbidden\"}");
+        bench.answer("GET /pins/" + CID, status(CID, "pinning"));
+        assertThat(bench.run("pin", "add", "--wait", "--wait-timeout", "1001ms", CID))
+                .isEqualTo(62);
+        assertThat(bench.err).contains("(pinning)").endsWith("context deadline exceeded\n");
         bench.answer("GET /pins/" + CID, status(CID, "pin_error"));
         assertThat(bench.run("pin", "add", "--wait", CID)).isEqualTo(1);
         assertThat(bench.err).startsWith("error waiting for pin status: ").hasLineCount(1);

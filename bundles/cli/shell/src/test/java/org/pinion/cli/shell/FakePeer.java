@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,9 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.stored.StorageStatus;
+import org.pinion.spi.stored.StorageWatch;
+import org.pinion.spi.stored.StoredPins;
 
 /** A peer in memory, behind the real commands, client and endpoints. */
 final class FakePeer implements AutoCloseable {
@@ -76,6 +81,26 @@ final class FakePeer implements AutoCloseable {
             case "get" -> Optional.ofNullable(pins.get((Cid) arguments[0]));
             case "list" -> list((Cid) arguments[0]);
             default -> throw new IllegalStateException(name);
+        });
+        put(StoredPins.class, (name, arguments) -> new StorageWatch() {
+            @Override
+            public CompletionStage<StorageStatus> next(Duration maxWait) {
+                return CompletableFuture.completedFuture(
+                        status == TrackerStatus.PINNED
+                                ? new StorageStatus(1, 1, List.of(), List.of())
+                                : new StorageStatus(
+                                        0,
+                                        1,
+                                        List.of(new StorageStatus.MissingCopy(
+                                                info((Cid) arguments[0]).peers().firstKey(),
+                                                "one",
+                                                status.name(),
+                                                true)),
+                                        List.of()));
+            }
+
+            @Override
+            public void close() {}
         });
         put(PinStatuses.class, (name, arguments) -> switch (name) {
             case "status", "recover" -> CompletableFuture.completedFuture(info((Cid) arguments[0]));
