@@ -50,8 +50,10 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.RepoGc;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.replication.PushStream;
 import org.pinion.spi.replication.PushTicket;
@@ -74,7 +76,8 @@ class BusyHolderTest {
 
     @BeforeEach
     void start() throws IOException {
-        peers.add(new NetworkedPeer(folder.resolve("adder"), cluster.key, cluster.services, "1GB"));
+        peers.add(new NetworkedPeer(
+                folder.resolve("adder"), cluster.key, cluster.services, "1GB", cluster.skippingClock));
         cluster.allocations = List.of(cluster.self, join("1GB"), join("1GB"));
         cluster.ranking = cluster.allocations;
         params.rawLeaves = true;
@@ -86,7 +89,8 @@ class BusyHolderTest {
                 folder.resolve("holder" + peers.size()),
                 PrivateKey.generate(KeyType.ED25519),
                 new TestServices(),
-                storageMax);
+                storageMax,
+                cluster.skippingClock);
         peers.add(peer);
         peers.get(0)
                 .host
@@ -100,8 +104,8 @@ class BusyHolderTest {
     void stop() {
         resume.complete(null);
         clients.shutdownNow();
-        cluster.close();
         peers.forEach(NetworkedPeer::close);
+        cluster.close();
     }
 
     private record Upload(byte[] content, Future<AddOutput.Added> lastLine) {}
@@ -196,6 +200,32 @@ class BusyHolderTest {
         awaitRefusals(busy, upload);
         occupyAll(other);
         other.vacate();
+        busy.vacate();
+
+        assertThat(holders(upload)).isEqualTo(cluster.allocations);
+    }
+
+    @Test
+    void theEarlyBlocksOfALongAddWithACheckpointSurviveACollection() throws Exception {
+        NetworkedPeer busy = peers.get(0);
+        AtomicInteger opens = new AtomicInteger();
+        cluster.services.put(BlockPush.class, beforeEachChain(() -> {
+            if (opens.incrementAndGet() == 2) {
+                occupyAll(busy);
+            } else if (opens.get() == 3) {
+                cluster.clockSkipNanos.addAndGet(TimeUnit.MINUTES.toNanos(10));
+            }
+        }));
+
+        Upload upload = add(1, 20 << 20, 18 << 20, () -> {
+            cluster.clockSkipNanos.addAndGet(TimeUnit.MINUTES.toNanos(55));
+            for (NetworkedPeer peer : peers) {
+                try (Cursor<RepoGc.Removed> garbage = peer.node.collectGarbage()) {
+                    assertThat(garbage.next()).isNull();
+                }
+            }
+        });
+        awaitRefusals(busy, upload);
         busy.vacate();
 
         assertThat(holders(upload)).isEqualTo(cluster.allocations);

@@ -44,6 +44,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.part.Parts;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.replication.PushStream;
 import org.pinion.spi.replication.PushTicket;
@@ -349,6 +350,22 @@ class DeliveryTest {
         cluster.store(cluster.self).room = 0;
         assertThatThrownBy(() -> add(200)).hasMessageContaining("the disk is full");
         assertThat(store.blocks).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 15", "true, 60"})
+    void aSilentHolderIsDroppedSoonerIfItIsOffline(boolean online, long seconds) throws Exception {
+        cluster.members.set(cluster.other, MemberState.Role.MEMBER, online, "");
+        try (Parts parts = new Parts(cluster.services.context());
+                Destinations destinations = new Destinations(cluster.self, parts, cluster.executors)) {
+            StallClock clock = new StallClock(cluster.other, destinations, 2);
+
+            clock.waited(TimeUnit.SECONDS.toNanos(seconds), 1);
+            assertThat(clock.stall(1)).isNull();
+
+            clock.waited(1, 1);
+            assertThat(clock.stall(1)).hasMessageContaining("waiting for " + seconds + " s");
+        }
     }
 
     @Test

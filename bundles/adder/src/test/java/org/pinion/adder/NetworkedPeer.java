@@ -15,7 +15,9 @@ package org.pinion.adder;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,8 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.commons.support.ReflectionSupport;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
 import org.pinion.config.TestSection;
-import org.pinion.exec.ExecutorsComponent;
 import org.pinion.ipfsconnector.embedded.EmbeddedIpfs;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagLinks;
@@ -40,15 +43,20 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.HostSettings;
 import org.pinion.libp2p.api.Routings;
+import org.pinion.rpc.QueryClient;
 import org.pinion.rpc.RpcCaller;
 import org.pinion.rpc.RpcServer;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.DatastoreFactory;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
+import org.pinion.spi.query.PeerQueries;
+import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.rpc.RpcClient;
+import org.pinion.toolkit.internal.ContentRecipients;
 import org.pinion.toolkit.internal.Members;
 
 /** The real RPC server and client, embedded node and store of one peer, on loopback. */
@@ -59,18 +67,23 @@ final class NetworkedPeer implements AutoCloseable {
     /** How many block streams the node has refused, apart from pushes. */
     final AtomicInteger refusals = new AtomicInteger();
 
-    private final ExecutorsComponent executors = new ExecutorsComponent();
+    private final Executors executors;
+    private final TestServices ofNode = new TestServices();
+    private final QueryClient queries;
     private final DatastoreFactory.OpenDatastore store;
     private final TestServices services;
     private volatile RpcServer server;
     private final RpcCaller client;
     private final CompletableFuture<Void> vacated = new CompletableFuture<>();
 
-    NetworkedPeer(Path folder, PrivateKey key, TestServices services, String storageMax) throws IOException {
+    NetworkedPeer(Path folder, PrivateKey key, TestServices services, String storageMax, Executors executors)
+            throws IOException {
+        this.executors = executors;
         String loopback = "/ip4/127.0.0.1/tcp/0";
         host = load(HostFactory.class).open(HostSettings.of(key).withListen(List.of(Multiaddr.parse(loopback))));
         store = load(DatastoreFactory.class).open(folder.resolve("data"), Map.of());
-        TestServices ofNode = new TestServices();
+        ofNode.put(Members.class, new TestMembers().service());
+        ofNode.put(ContentRecipients.class, peer -> true);
         ofNode.put(Datastore.class, store);
         node = new EmbeddedIpfs(
                 ofNode.context(),
@@ -91,6 +104,8 @@ final class NetworkedPeer implements AutoCloseable {
         this.services = services;
         serve();
         client = new RpcCaller(host, executors);
+        queries = new QueryClient(services.context(), executors);
+        services.put(PeerQueries.class, queries);
         services.put(RpcClient.class, client);
         services.put(BlockPush.class, node);
         services.put(IpfsBlocks.class, new CountingRefusals());
@@ -137,8 +152,22 @@ final class NetworkedPeer implements AutoCloseable {
         return taken;
     }
 
+    /** Starts the RPC server, and binds the handlers of the node as Declarative Services would. */
     void serve() {
         server = new RpcServer(services.context(), host, executors);
+        try {
+            BundleContext context = ofNode.context();
+            Field handlers = RpcServer.class.getDeclaredField("queryHandlers");
+            handlers.setAccessible(true);
+            handlers.set(
+                    server,
+                    Arrays.stream(context.getServiceReferences(QueryHandler.class.getName(), null))
+                            .map(context::getService)
+                            .toList());
+        } catch (ReflectiveOperationException | InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+        services.put(RpcServer.class, server);
     }
 
     void stopServing() {
@@ -169,9 +198,8 @@ final class NetworkedPeer implements AutoCloseable {
     @Override
     public void close() {
         vacate();
-        List.of(client, server, node).forEach(NetworkedPeer::deactivate);
+        List.of(queries, client, server, node).forEach(NetworkedPeer::deactivate);
         host.close();
         store.close();
-        executors.close();
     }
 }

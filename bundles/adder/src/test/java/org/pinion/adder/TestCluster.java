@@ -76,7 +76,8 @@ final class TestCluster implements Pinset, RpcClient, Secrets, AutoCloseable {
     /** What other peers respond to a request for a ticket; null if they do not know the method. */
     PushTicket ticket;
 
-    final ClusterAdder adder = new ClusterAdder(services.context(), this, new SkippingClock());
+    final Executors skippingClock = new SkippingClock();
+    final ClusterAdder adder = new ClusterAdder(services.context(), this, skippingClock);
     List<PeerId> allocations = List.of(self, other);
     /** All peers, best first. */
     List<PeerId> ranking = List.of(self, other);

@@ -15,6 +15,7 @@ package org.pinion.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -246,6 +247,28 @@ class CallsBetweenPeersTest {
                     .isThrownBy(results::next)
                     .withMessage("disk is gone");
         }
+    }
+
+    @Test
+    void aRefusedStreamReleasesTheSenderOfItsArguments() throws Exception {
+        CountDownLatch released = new CountDownLatch(1);
+        Cursor<NodeWithMeta> endless = new Cursor<>() {
+            @Override
+            public NodeWithMeta next() {
+                return new NodeWithMeta(new byte[100_000], cid(1), 0);
+            }
+
+            @Override
+            public void close() {
+                released.countDown();
+            }
+        };
+
+        try (Cursor<Void> results = client.stream(there.id(), RpcMethods.IPFS_BLOCK_STREAM, endless, Duration.ZERO)) {
+            assertThatThrownBy(results::next).hasMessageContaining("IpfsBlocks is not available");
+        }
+
+        assertThat(released.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
