@@ -19,6 +19,7 @@ import static org.pinion.itests.simulator.SimulatedCluster.drain;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,6 +43,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.names.VersionReservations;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.stored.StorageStatus;
 
 @Tag("slow")
 class QuotasTest extends RequestsFixture {
@@ -349,5 +351,23 @@ class QuotasTest extends RequestsFixture {
         a.machine().diskFull = true;
         a.machine().override(PinSizes.class, "sizeAtDepth", pin -> OptionalLong.of(70));
         assertThat(a.machine().as(ALICE).column("bytes", "Quota", "user=alice")).containsExactly("70");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {400, 4_000})
+    void aRequestIsStoredOnlyOnceTheQuotaHasAdmittedIt(long bytes) {
+        StorageStatus stored = new StorageStatus(2, 2, List.of(), List.of());
+        setQuota("alice", 1_000, ANY, ANY);
+        cluster.content.sizes.put(cid(1), bytes);
+        SimulatedCluster.await(a.as(ALICE).pin(pin(1)));
+        assertThat(a.requests().view(ALICE).visible(cid(1), stored))
+                .hasToString("0 of 2 required copies; waiting for peer0 (checking the quota)");
+
+        cluster.settle();
+
+        StorageStatus decided = a.requests().view(ALICE).visible(cid(1), stored);
+        assertThat(decided.isStored()).isEqualTo(bytes < 1_000).isNotEqualTo(decided.hasFailed());
+        assertThatThrownBy(() -> a.requests().view(BOB).visible(cid(1), stored))
+                .hasMessage("pin is not part of the pinset");
     }
 }

@@ -87,6 +87,7 @@ final class RandomRun {
     private final OwnerModel model;
     private final RandomFaults faults;
     private final RandomMembership membership;
+    private final RandomWaits waits;
     private final RandomPolicy policy;
     private final RandomDisks disks;
     private final RandomRevocations revocations;
@@ -113,6 +114,7 @@ final class RandomRun {
         disks = new RandomDisks(cluster, model, membership, this::log);
         revocations = new RandomRevocations(cluster, membership, this::log);
         invariants = new ClusterInvariants(cluster, CIDS);
+        waits = new RandomWaits(cluster, this::log);
         policy = new RandomPolicy(cluster, this::log);
         inAMonth = cluster.in(MONTH);
     }
@@ -191,6 +193,7 @@ final class RandomRun {
                     oneOf(kinds).accept(peer);
                 }
             }
+            waits.sometimesBegin(peer, cid);
             advance(
                     step == longPause
                             ? oneOf(LONG_PAUSES)

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.pinion.ipld.dag.DagPb;
@@ -42,6 +43,9 @@ public final class SimulatedContent {
 
     /** Called when the node of a member has deleted a complete copy. */
     public Consumer<Cid> onDeletion = cid -> {};
+
+    /** Called when a peer asks its node for the status of a pin. */
+    BiConsumer<SimulatedPeer, Cid> onCheck = (peer, cid) -> {};
 
     private final Map<Cid, List<PbLink>> folders = new HashMap<>();
     private final SimulatedCluster cluster;

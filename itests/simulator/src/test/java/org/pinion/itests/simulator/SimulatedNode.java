@@ -170,6 +170,7 @@ public final class SimulatedNode
 
     @Override
     public CompletableFuture<IpfsPinStatus> pinStatus(Pin pin) {
+        content.onCheck.accept(peer, pin.cid());
         return respond(() -> pins.getOrDefault(pin.cid(), IpfsPinStatus.UNPINNED));
     }
 
