@@ -155,6 +155,7 @@ class ConsoleTest {
                 .sendKeys(album.getParent().toString());
         browser.awaitText(".chosen", "2 files");
         browser.find("dialog footer .primary").click();
+        browser.awaitText(".uploads", "Stored: 3 of 3 required copies");
         browser.control("See where it is pinned").click();
         browser.awaitText(".summary", "pinned on 3 peers");
         browser.awaitText("h1", "album");

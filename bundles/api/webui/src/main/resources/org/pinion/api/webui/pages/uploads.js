@@ -16,6 +16,7 @@
 
 import {address, askToSignIn, get, headers, refreshIfDue} from './api.js';
 import {button, h, icon, show} from './dom.js';
+import {eachItem} from './lists.js';
 import {mergeParameters, mergePin} from './options.js';
 import {bytes, plainly} from './text.js';
 
@@ -33,7 +34,10 @@ const HIDE_AFTER_MILLIS = 12_000;
 /** @type {Upload[]} */
 const queue = [];
 let corner;
+let hiding;
 let running = false;
+/** The waits take turns, because a browser has only six connections to a peer. */
+let lastWait = Promise.resolve();
 
 addEventListener('beforeunload', (event) => running && event.preventDefault());
 
@@ -76,8 +80,9 @@ async function work() {
       await refreshIfDue();
       const root = await transfer(job);
       const remark = await nameAfterFile(job, root).catch((error) => `Pinned, but its name was not stored: ${error.message}`);
-      job.row.dataset.state = 'good';
-      show(job.note, remark && `${remark} `, h('a', {href: `#/pins/${root.cid}`}, 'See where it is pinned'));
+      const copies = h('span', null, 'Waiting for the copies…');
+      show(job.note, copies, h('br'), remark && `${remark} `, h('a', {href: `#/pins/${root.cid}`}, 'See where it is pinned'));
+      lastWait = lastWait.then(() => awaitStored(job, root.cid, copies));
       job.files = [];
     } catch (error) {
       if (error.status === 401) {
@@ -92,9 +97,40 @@ async function work() {
     job.stop = undefined;
   }
   running = false;
-  if ([...corner.querySelectorAll('li')].every((row) => row.dataset.state === 'good')) {
-    setTimeout(() => running || corner.matches(':hover, :focus-within') || (corner.hidden = true), HIDE_AFTER_MILLIS);
+}
+
+/**
+ * Marks an upload as done once the peer says that it is stored. Never rejects.
+ * @param {Upload} job
+ * @param {string} cid
+ * @param {HTMLElement} copies shows the progress
+ */
+async function awaitStored(job, cid, copies) {
+  if (!job.row.isConnected) {
+    return;
   }
+  const stopping = new AbortController();
+  job.stop = () => {
+    stopping.abort();
+    job.row.remove();
+  };
+  let last = {stored: false, failed: false, message: ''};
+  const failure = await eachItem(`pins/${cid}/stored`, {wait: true}, stopping.signal, (/** @type {typeof last} */ report) => {
+    last = report;
+    copies.textContent = `${report.stored ? 'Stored' : 'Storing'}: ${report.message}.`;
+  }).then(() => 'the response ended early', (error) => error.message);
+  job.row.dataset.state = last.stored ? 'good' : 'bad';
+  if (!last.stored) {
+    copies.textContent = `Keep your own copy: ${last.failed ? last.message : failure}`;
+    corner.hidden &&= stopping.signal.aborted;
+  }
+  clearTimeout(hiding);
+  hiding = setTimeout(hideIfDone, HIDE_AFTER_MILLIS);
+}
+
+/** Hides the uploads if all are stored and the user is not looking at them. */
+function hideIfDone() {
+  corner.hidden ||= !corner.matches(':hover, :focus-within') && [...corner.querySelectorAll('li')].every((row) => row.dataset.state === 'good');
 }
 
 /**
