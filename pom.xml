@@ -99,6 +99,7 @@
     <module>bundles/api/gateway</module>
     <module>bundles/api/content</module>
     <module>bundles/names/resolver</module>
+    <module>bundles/names/common</module>
     <module>bundles/names/publisher</module>
     <module>bundles/denylist</module>
     <module>bundles/api/acme</module>
@@ -253,6 +254,11 @@
       <dependency>
         <groupId>org.pinion</groupId>
         <artifactId>org.pinion.libp2p.api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pinion</groupId>
+        <artifactId>org.pinion.names.common</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

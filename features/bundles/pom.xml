@@ -330,6 +330,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.names.common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.names.publisher</artifactId>
       <version>${project.version}</version>
     </dependency>

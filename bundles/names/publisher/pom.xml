@@ -43,6 +43,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.names.common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.itests.testkit</artifactId>
       <scope>test</scope>
     </dependency>

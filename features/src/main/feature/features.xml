@@ -393,10 +393,16 @@
     <feature>pinion-caffeine</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.names.resolver/${project.version}</bundle>
   </feature>
+  <feature name="pinion-names-common" description="The library of names with versions" version="${project.version}">
+    <details>Also uses, if installed: pinion-maintenance-sizes</details>
+    <feature>pinion-cluster</feature>
+    <bundle start-level="50">mvn:org.pinion/org.pinion.names.common/${project.version}</bundle>
+  </feature>
   <feature name="pinion-names-publisher" description="The names that the cluster publishes and follows" version="${project.version}">
-    <details>Also uses, if installed: pinion-access-users, pinion-api-gateway, pinion-maintenance-placement, pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-access-users, pinion-api-gateway, pinion-maintenance-placement</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
+    <feature>pinion-names-common</feature>
     <feature>pinion-names-resolver</feature>
     <feature>pinion-access-keyring</feature>
     <feature>pinion-api-content</feature>

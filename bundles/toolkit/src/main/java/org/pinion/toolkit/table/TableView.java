@@ -129,6 +129,13 @@ public final class TableView<R> {
         refresh();
     }
 
+    /** As {@link #reload()}, but reads only the rows whose keys have a prefix, and waits for the records like any read. */
+    public void reload(String prefix) {
+        outdated.addAll(source.keys(prefix).take(maxRows + 1));
+        outdated.addAll(rows.subMap(prefix, prefix + Character.MAX_VALUE).keySet());
+        refresh();
+    }
+
     /** Changes nothing unless all rows can be read and fit. */
     private void read(Set<String> keys) {
         Map<String, R> found = new HashMap<>();

@@ -15,76 +15,55 @@ package org.pinion.names.publisher;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.multiformats.Cid;
+import org.pinion.names.common.owners.PerNameJob;
+import org.pinion.names.common.owners.VersionJobs;
+import org.pinion.names.common.store.NameKey;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.publisher.following.FollowJob;
 import org.pinion.names.publisher.keys.PublishingPeers;
 import org.pinion.names.publisher.keys.RecordSigner;
-import org.pinion.names.publisher.pins.VersionPins;
-import org.pinion.names.publisher.store.NameKey;
-import org.pinion.names.publisher.store.NameStore;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.owner.PinOwners;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.Keyring;
 import org.pinion.toolkit.job.Job;
-import org.pinion.toolkit.job.JobBuilder;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** The jobs that check keys, sign records, review pins and prune histories, and the problems of names. Any thread. */
 final class NameJobs implements ProblemSource {
-    private static final Next REVIEW_INTERVAL = Next.after(Duration.ofMinutes(10));
-    private static final Next PRUNING_INTERVAL = Next.after(Duration.ofMinutes(1));
+
     private static final Next KEY_CHECK_INTERVAL = Next.after(Duration.ofSeconds(10));
-    private static final Next SETTLING = Next.after(Duration.ofSeconds(5));
+
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int MAX_LISTED = 5;
 
     private final NameStore store;
     private final PublishingPeers peers;
     private final RecordSigner signer;
-    private final VersionPins pins;
+
     private final FollowJob follows;
     private final Job secrets;
     private final PerNameJob signing;
-    private final PerNameJob review;
-    private final PerNameJob pruning;
+    private final VersionJobs versions;
     private final LastingProblem keyMissing;
     private final LastingProblem keyUnshared;
     private final LastingProblem upkeepFailing;
     private final LastingProblem followFailing;
 
-    /** The histories that did not match their pins at the last review. Only that job uses it. */
-    private final Map<String, VersionHistory> unsettled = new HashMap<>();
-
     private volatile List<Problem> keyProblems = List.of();
-
-    /** A job that looks at each name when it has changed, and again when its rule says so. */
-    private record PerNameJob(Job job, KeyQueue<String> queue) {
-        void add(List<String> names) {
-            names.forEach(name -> queue.add(name, Duration.ZERO));
-            job.wake();
-        }
-    }
 
     NameJobs(
             NameStore store,
@@ -98,7 +77,7 @@ final class NameJobs implements ProblemSource {
         this.peers = peers;
         this.signer = signer;
         this.follows = follows;
-        pins = new VersionPins(parts);
+
         keyMissing = new LastingProblem("name-key-missing", PATIENCE, executors);
         keyUnshared = new LastingProblem("name-key-unshared", PATIENCE, executors);
         upkeepFailing = new LastingProblem("name-upkeep-failing", PATIENCE, executors);
@@ -106,34 +85,23 @@ final class NameJobs implements ProblemSource {
         secrets = Job.define("names.secrets", JobScope.EVERY_PEER, parts, executors)
                 .needs(parts.of(PeerNames.class), parts.of(Keyring.class))
                 .build(run -> checkKeys());
-        signing = perName(
+        signing = new PerNameJob(
                 Job.define("names.signing", JobScope.ONE_PEER_PER_KEY, parts, executors)
                         .needs(parts.of(Keyring.class))
                         .debounce(Duration.ofSeconds(1))
                         .onAssignment(this::signersChanged),
+                store,
                 executors,
                 renewal);
-        Part<PinOwners> owners = parts.of(PinOwners.class);
-        review = perName(
-                Job.define("names.pins", JobScope.EVERY_PEER, parts, executors).needs(owners),
-                executors,
-                (run, history) -> review(history));
-        pruning = perName(
-                Job.define("names.pruning", JobScope.ONE_PEER, parts, executors).needs(owners),
-                executors,
-                (run, history) -> prune(history));
+        versions = new VersionJobs("names", store, parts, executors);
         parts.of(Keyring.class).listen(this::secretsChanged);
-    }
-
-    private PerNameJob perName(JobBuilder job, Executors executors, BiFunction<JobRun, VersionHistory, Next> rule) {
-        KeyQueue<String> queue = new KeyQueue<>(executors, NameStore.MAX_ROWS);
-        return new PerNameJob(job.build(run -> queue.process(run, name -> rule.apply(run, store.get(name)))), queue);
     }
 
     /** Has the jobs look at these names. The first call starts them. Never blocks. */
     void changed(List<String> names) {
         secrets.wake();
-        Stream.of(signing, review, pruning).forEach(job -> job.add(names));
+        signing.add(names);
+        versions.changed(names);
     }
 
     /** The jobs must not start before the first load. */
@@ -150,7 +118,8 @@ final class NameJobs implements ProblemSource {
 
     /** Whether this peer is eligible for the shared jobs, and their last writes succeeded. */
     boolean isWorking() {
-        return signing.job.isAssigned() && failure(signing.job, pruning.job).isEmpty();
+        return signing.job().isAssigned()
+                && failure(signing.job(), versions.pruningJob()).isEmpty();
     }
 
     private static Optional<String> failure(Job... jobs) {
@@ -199,37 +168,10 @@ final class NameJobs implements ProblemSource {
                 .toList();
     }
 
-    private Next review(VersionHistory history) {
-        List<Cid> pending = pins.review(history);
-        if (pending.isEmpty()) {
-            unsettled.remove(history.name());
-            return history.isEmpty() ? Next.IDLE : REVIEW_INTERVAL;
-        }
-        if (history.equals(unsettled.put(history.name(), history))) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, "the pin " + pending.get(0) + " does not match its versions yet");
-        }
-        return SETTLING;
-    }
-
-    private Next prune(VersionHistory history) {
-        if (history.isEmpty()) {
-            return Next.IDLE;
-        }
-        List<Runnable> writes = pins.agreedTime()
-                .map(now -> HistoryPruning.writes(store, history, now))
-                .orElse(List.of());
-        if (!writes.isEmpty() && !pins.review(history).isEmpty()) {
-            return SETTLING;
-        }
-        writes.forEach(Runnable::run);
-        return PRUNING_INTERVAL;
-    }
-
     @Override
     public List<Problem> problems() {
         List<Problem> found = new ArrayList<>(keyProblems);
-        found.addAll(upkeepFailing.look(failure(signing.job, review.job, pruning.job, secrets)
+        found.addAll(upkeepFailing.look(failure(signing.job(), versions.reviewJob(), versions.pruningJob(), secrets)
                 .map(cause -> "the pins or records of a name cannot be updated, which is retried: " + cause)
                 .orElse(null)));
         found.addAll(followFailing.look(

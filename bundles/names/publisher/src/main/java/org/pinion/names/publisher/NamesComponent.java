@@ -25,6 +25,11 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.common.owners.VersionSource;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.switching.ReservedBytes;
+import org.pinion.names.common.switching.VersionSwitch;
 import org.pinion.names.publisher.api.FollowEndpoints;
 import org.pinion.names.publisher.api.NameEndpoints;
 import org.pinion.names.publisher.api.NameKeyEndpoints;
@@ -34,17 +39,12 @@ import org.pinion.names.publisher.following.FollowJob;
 import org.pinion.names.publisher.keys.KeySealer;
 import org.pinion.names.publisher.keys.PublishingPeers;
 import org.pinion.names.publisher.keys.RecordSigner;
-import org.pinion.names.publisher.pins.VersionPins;
-import org.pinion.names.publisher.pins.VersionSource;
 import org.pinion.names.publisher.publishing.NamePublisher;
 import org.pinion.names.publisher.publishing.RecordRenewal;
-import org.pinion.names.publisher.publishing.ReservedBytes;
 import org.pinion.names.publisher.settings.NameSettings;
 import org.pinion.names.publisher.store.NameLookup;
 import org.pinion.names.publisher.store.NameRestore;
-import org.pinion.names.publisher.store.NameStore;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionIndex;
+import org.pinion.names.publisher.store.SiteNamespace;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.cluster.PinClaims;
@@ -116,8 +116,8 @@ public final class NamesComponent {
         loader = executors.lane("names.start", 16);
         clock = executors.clock();
         PeerId self = peerSecrets.peerId();
-        lookup = new NameLookup();
-        store = new NameStore(parts, executors);
+        store = new NameStore(SiteNamespace.INSTANCE, parts, executors);
+        lookup = new NameLookup(store);
         KeySealer secrets = new KeySealer(parts);
         PublishingPeers peers = new PublishingPeers(self, store, parts);
         RecordSigner signer = new RecordSigner(
@@ -137,7 +137,8 @@ public final class NamesComponent {
                     executors);
         });
         sending = new Dormant<>(() -> new SendingJobs(store, () -> settings, parts, executors));
-        store.start(this::storeChanged);
+        store.start(changes ->
+                storeChanged(changes.stream().map(NameStore.Change::name).toList()));
         parts.provide(
                 ProblemSource.class,
                 () -> jobs.ifBuilt().map(NameJobs::problems).orElse(List.of()));
@@ -157,9 +158,10 @@ public final class NamesComponent {
 
     private List<Endpoint> endpoints(PeerId self, NamePublisher publisher) {
         NameRequests requests = new NameRequests(self, this::loadedStore, () -> settings, parts);
+        VersionSwitch.Services switches = VersionSwitch.Services.of(store, parts, executors);
         return Stream.<EndpointProvider>of(
-                        new NameEndpoints(requests, publisher, new VersionPins(parts), parts, executors),
-                        new NameUploadEndpoint(requests, parts),
+                        new NameEndpoints(requests, publisher, switches, parts),
+                        new NameUploadEndpoint(requests, switches.quota(), parts),
                         new NameKeyEndpoints(requests, publisher, parts),
                         new FollowEndpoints(requests, follower, clock))
                 .flatMap(provider -> provider.endpoints().stream())
@@ -192,10 +194,9 @@ public final class NamesComponent {
             isOffered = true;
             // The follows come first and go last: an unlisted version counts as ended,
             // so its listed successor must be visible.
-            parts.provide(
-                    OwnerSource.class, new VersionSource(VersionIndex.FOLLOW, store, lookup, executors::nanoTime));
-            lookups.provide(
-                    OwnerSource.class, new VersionSource(VersionIndex.NAME, store, lookup, executors::nanoTime));
+            parts.provide(OwnerSource.class, new VersionSource(SiteNamespace.FOLLOW, store, executors));
+            lookups.provide(OwnerSource.class, new VersionSource(SiteNamespace.NAME, store, executors));
+            lookups.provide(NameStore.class, store);
             lookups.provide(PinClaims.class, lookup);
             lookups.provide(VersionOwners.class, lookup);
             lookups.provide(VersionReservations.class, new ReservedBytes(store, parts, clock));
@@ -206,7 +207,7 @@ public final class NamesComponent {
 
     /** Also called after the first load. */
     private void storeChanged(List<String> names) {
-        lookup.update(store.all());
+        lookup.update();
         if (!isLoaded) {
             isLoaded = true;
             // The store holds a lock, under which no service may be registered.

@@ -19,9 +19,10 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.pinion.names.common.owners.HistoryPruning;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.publisher.store.NameStoreFixture;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.VersionHistory;
 
 class HistoryPruningTest extends NameStoreFixture {
     private VersionHistory prune(String name, int days) {

@@ -15,22 +15,16 @@ package org.pinion.names.publisher.api;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.model.names.Follow;
 import org.pinion.json.model.names.Name;
-import org.pinion.json.model.names.NameVersion;
-import org.pinion.names.publisher.store.NameKey;
-import org.pinion.names.publisher.store.NameOptions;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionPolicy;
+import org.pinion.names.common.store.NameKey;
+import org.pinion.names.common.store.NameOptions;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.spi.config.GoDuration;
 
 /** Describes names, follows and their histories. Pure. */
@@ -91,54 +85,6 @@ final class NameDocuments {
                 name.pending(),
                 isFailing ? "failing" : state,
                 isFailing ? history.failure() : null);
-    }
-
-    /** The versions in their order, newest first, and the attempts among them by their time. */
-    static List<NameVersion> history(VersionHistory history, Instant now) {
-        Deque<PublishAttempt> attempts = history.attempts().stream()
-                .filter(attempt -> !history.hasSucceeded(attempt))
-                .collect(Collectors.toCollection(ArrayDeque::new));
-        List<Cid> kept = history.kept();
-        List<NameVersion> rows = new ArrayList<>();
-        boolean isLive = true;
-        for (var version : history.versions()) {
-            while (!attempts.isEmpty() && !attempts.getFirst().started().isBefore(version.time())) {
-                rows.add(attempt(attempts.removeFirst(), now));
-            }
-            String state = kept.contains(version.cid()) ? "kept" : "released";
-            rows.add(new NameVersion(
-                    version.cid(),
-                    isLive ? "live" : state,
-                    seconds(version.time()),
-                    version.author(),
-                    version.sequence(),
-                    version.origin() == version.sequence() ? null : "restores " + label(history, version.origin()),
-                    history.details(version).label()));
-            isLive = false;
-        }
-        attempts.forEach(attempt -> rows.add(attempt(attempt, now)));
-        return rows;
-    }
-
-    private static String label(VersionHistory history, long sequence) {
-        return history.versions().stream()
-                .filter(version -> version.sequence() == sequence)
-                .findFirst()
-                .map(version -> history.details(version).label())
-                .orElse("an earlier version");
-    }
-
-    private static NameVersion attempt(PublishAttempt attempt, Instant now) {
-        boolean isRunning = attempt.isRunning(now);
-        String failure = attempt.failure().isEmpty() ? "its peer did not finish it" : attempt.failure();
-        return new NameVersion(
-                attempt.cid(),
-                isRunning ? "pending" : "failed",
-                seconds(attempt.started()),
-                attempt.author(),
-                null,
-                isRunning ? null : failure,
-                null);
     }
 
     private static Instant seconds(Instant time) {

@@ -30,19 +30,19 @@ import org.pinion.json.document.Documents;
 import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.names.Name;
 import org.pinion.json.model.names.PublishProgress;
+import org.pinion.names.common.store.NameOptions;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.SourceSequences;
+import org.pinion.names.common.store.VersionDetails;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionPolicy;
+import org.pinion.names.common.switching.DurationParameters;
+import org.pinion.names.common.switching.HistoryDocuments;
+import org.pinion.names.common.switching.VersionSwitch;
 import org.pinion.names.publisher.checking.ContentCheck;
-import org.pinion.names.publisher.pins.ReplicationCheck;
-import org.pinion.names.publisher.pins.VersionPins;
 import org.pinion.names.publisher.publishing.NamePublisher;
 import org.pinion.names.publisher.publishing.Publication;
-import org.pinion.names.publisher.publishing.VersionQuota;
-import org.pinion.names.publisher.store.NameOptions;
-import org.pinion.names.publisher.store.NameVersion;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.SourceSequences;
-import org.pinion.names.publisher.store.VersionDetails;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionPolicy;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -60,12 +60,12 @@ import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.internal.SiteLinks;
 
 /** Lists, publishes, rolls back and removes the names of the cluster. */
 public final class NameEndpoints implements EndpointProvider {
     private static final String WAIT_TIMEOUT = "wait-timeout";
-    private static final Duration MAX_WAIT = Duration.ofDays(7);
 
     /** Each publish blocks a thread of the API while it waits. */
     private static final int MAX_PUBLISHES = 32;
@@ -77,9 +77,7 @@ public final class NameEndpoints implements EndpointProvider {
 
     private final NameRequests requests;
     private final NamePublisher publisher;
-    private final VersionPins pins;
-    private final ReplicationCheck replication;
-    private final VersionQuota quota;
+    private final VersionSwitch.Services switches;
     private final ContentCheck content;
     private final Part<ContentResolver> resolver;
     private final Part<SiteLinks> gateway;
@@ -87,14 +85,11 @@ public final class NameEndpoints implements EndpointProvider {
     private final Semaphore slots = new Semaphore(MAX_PUBLISHES);
 
     /** Serves nothing until it is registered. */
-    public NameEndpoints(
-            NameRequests requests, NamePublisher publisher, VersionPins pins, Parts parts, Executors executors) {
+    public NameEndpoints(NameRequests requests, NamePublisher publisher, VersionSwitch.Services switches, Parts parts) {
         this.requests = requests;
         this.publisher = publisher;
-        this.pins = pins;
-        this.executors = executors;
-        replication = new ReplicationCheck(parts);
-        quota = new VersionQuota(parts);
+        this.switches = switches;
+        executors = switches.executors();
         content = new ContentCheck(parts, executors);
         resolver = parts.of(ContentResolver.class);
         gateway = parts.of(SiteLinks.class);
@@ -245,7 +240,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
 
     private List<? extends Document> history(EndpointCall call) {
         VersionHistory history = requests.readable(call);
-        List<? extends Document> rows = NameDocuments.history(history, now());
+        List<? extends Document> rows = HistoryDocuments.of(history, now());
         if (rows.isEmpty() && !NameDocuments.exists(history, now())) {
             throw NamePublisher.unknown(history.name());
         }
@@ -275,7 +270,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                         ErrorCode.NOT_FOUND,
                         name + " has no " + (isChosen ? "version " + call.text("cid") : "earlier version")
                                 + "; \"name history " + name + "\" lists its versions"));
-        if (!history.kept().contains(target.cid()) && !pins.isPinned(target.cid())) {
+        if (!history.kept().contains(target.cid()) && !switches.pins().isPinned(target.cid())) {
             throw new HttpStatusException(
                     409,
                     "the version " + history.details(target).label() + " is no longer pinned, because " + name
@@ -303,17 +298,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                     .orElseGet(() -> resolver.get().cid(label, call.exchange().caller()));
             return withCid(history.versions(), cid);
         }
-        List<NameVersion> found = history.versions().stream()
-                .filter(version -> history.details(version).label().equals(label))
-                .toList();
-        List<Cid> candidates = found.stream().map(NameVersion::cid).distinct().toList();
-        if (candidates.size() > 1) {
-            throw new HttpStatusException(
-                    409,
-                    "several peers published " + label + " of " + history.name()
-                            + " concurrently; give one of the CIDs " + candidates);
-        }
-        return found.stream().findFirst();
+        return history.labelled(label);
     }
 
     private static Optional<NameVersion> withCid(List<NameVersion> versions, Cid cid) {
@@ -325,8 +310,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
     }
 
     private PublishAttempt attempt(EndpointCall call, VersionHistory history, Cid cid, VersionPolicy policy) {
-        Duration timeout =
-                NameRequests.duration(WAIT_TIMEOUT, call.text(WAIT_TIMEOUT), Duration.ofSeconds(1), MAX_WAIT);
+        Duration timeout = DurationParameters.waitTimeout(call.text(WAIT_TIMEOUT));
         Instant now = now();
         // A rollback must not move content from one quota to another.
         String owner =
@@ -349,12 +333,10 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                     ErrorCode.UNAVAILABLE,
                     MAX_PUBLISHES + " publishes are waiting on this peer, which is the limit; try again");
         }
-        Publication publication;
+        VersionSwitch publication;
         try {
             publication = requests.withinLimits(
-                    call,
-                    request.name(),
-                    () -> new Publication(publisher, pins, replication, quota, content, executors, request));
+                    call, request.name(), new Publication(publisher, switches, content, request)::begin);
         } catch (RuntimeException e) {
             slots.release();
             throw e;
@@ -365,7 +347,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
 
             @Override
             public @Nullable PublishProgress next() {
-                Publication.Progress progress = publication.next();
+                VersionSwitch.Progress progress = publication.next();
                 return progress == null ? null : line(call, request, progress);
             }
 
@@ -380,12 +362,12 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
         };
     }
 
-    private PublishProgress line(EndpointCall call, Publication.Request request, Publication.Progress progress) {
+    private PublishProgress line(EndpointCall call, Publication.Request request, VersionSwitch.Progress progress) {
         String name = request.name();
         NameVersion version = progress.switched().orElse(null);
-        ReplicationCheck.Copies copies = progress.copies();
+        StorageStatus copies = progress.copies();
         String advice = version == null || NameRequests.isSelfService(call, name) ? "" : publisher.keyAdvice(name);
-        String hint = version == null ? "" : (progress.warning() + " " + advice).strip();
+        String hint = version == null ? "" : (overtaken(name, version) + progress.warning() + " " + advice).strip();
         String label = progress.switched()
                 .map(NameVersion::details)
                 .map(VersionDetails::label)
@@ -406,6 +388,17 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                 hint.isEmpty() ? null : hint,
                 label,
                 version == null ? null : link(name));
+    }
+
+    /** A warning if a concurrent publish has switched the name after this one; otherwise empty. */
+    private String overtaken(String name, NameVersion version) {
+        return requests.store()
+                .get(name)
+                .live()
+                .filter(live -> !live.cid().equals(version.cid()))
+                .map(live -> "Warning: a concurrent publish has overtaken this one, and " + name + " points to "
+                        + live.path() + ". ")
+                .orElse("");
     }
 
     private @Nullable String link(String name) {

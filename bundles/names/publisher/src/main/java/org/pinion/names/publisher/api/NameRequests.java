@@ -20,11 +20,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pinion.common.KeyedLock;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.common.store.NameOptions;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionPolicy;
+import org.pinion.names.common.switching.DurationParameters;
 import org.pinion.names.publisher.settings.NameSettings;
-import org.pinion.names.publisher.store.NameOptions;
-import org.pinion.names.publisher.store.NameStore;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionPolicy;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
@@ -32,7 +33,6 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.Parameter;
@@ -190,10 +190,10 @@ public final class NameRequests {
         PinOptions copies = copies(call, current);
         VersionPolicy policy = new VersionPolicy(
                 call.integer("keep") == 0 ? current.keep() : (int) call.integer("keep"),
-                ttl.isEmpty() ? current.ttl() : duration("ttl", ttl, Duration.ZERO, MAX_TTL),
+                ttl.isEmpty() ? current.ttl() : DurationParameters.read("ttl", ttl, Duration.ZERO, MAX_TTL),
                 copies.replicationMin(),
                 copies.replicationMax(),
-                current.metadata());
+                current.terms().metadata());
         try {
             replication(policy);
         } catch (ClusterException e) {
@@ -219,7 +219,8 @@ public final class NameRequests {
         PinOptions copies = PinOptions.builder()
                 .replication((int) call.integer("replication-min"), (int) call.integer("replication-max"))
                 .build()
-                .withFallbackReplication(current.replicationMin(), current.replicationMax());
+                .withFallbackReplication(
+                        current.terms().replicationMin(), current.terms().replicationMax());
         ClusterSettings defaults = config.get().settings();
         return copies.equals(PinOptions.NONE)
                 ? copies
@@ -255,20 +256,5 @@ public final class NameRequests {
     private PinTerms replication(VersionPolicy policy) {
         return PinTerms.of(
                 config.get().settings().withDefaults(policy.pinOptions().build()));
-    }
-
-    static Duration duration(String parameter, String text, Duration min, Duration max) {
-        String range = parameter + " is " + text + "; it must be a duration from " + GoDuration.format(min) + " to "
-                + GoDuration.format(max);
-        Duration value;
-        try {
-            value = GoDuration.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(range, e);
-        }
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(range);
-        }
-        return value;
     }
 }

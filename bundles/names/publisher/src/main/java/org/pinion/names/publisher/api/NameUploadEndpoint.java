@@ -24,9 +24,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.names.NameUpload;
-import org.pinion.names.publisher.publishing.VersionQuota;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionPolicy;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionPolicy;
+import org.pinion.names.common.switching.VersionQuota;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -68,11 +68,11 @@ public final class NameUploadEndpoint implements EndpointProvider {
     private final Semaphore slots = new Semaphore(MAX_UPLOADS);
 
     /** Serves nothing until it is registered. */
-    public NameUploadEndpoint(NameRequests requests, Parts parts) {
+    public NameUploadEndpoint(NameRequests requests, VersionQuota quota, Parts parts) {
         this.requests = requests;
         adder = parts.of(Adder.class);
         meteredAdder = parts.of(TargetedAdder.class);
-        quota = new VersionQuota(parts);
+        this.quota = quota;
     }
 
     @Override

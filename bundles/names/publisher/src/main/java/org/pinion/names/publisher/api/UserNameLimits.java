@@ -14,8 +14,8 @@
 package org.pinion.names.publisher.api;
 
 import java.util.List;
-import org.pinion.names.publisher.store.NameStore;
-import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.publisher.store.SiteNamespace;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.toolkit.internal.SelfService;
@@ -29,7 +29,7 @@ final class UserNameLimits {
     private static final int MAX_RUNNING = 4;
 
     /** The rest is reserved for the cluster's own names and follows. */
-    private static final int MAX_IN_CLUSTER = NameStore.MAX_NAMES * 9 / 10;
+    private static final int MAX_IN_CLUSTER = SiteNamespace.MAX_NAMES * 9 / 10;
 
     private UserNameLimits() {}
 

@@ -25,7 +25,7 @@ import org.pinion.common.BoundedMap;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.names.publisher.store.NameOptions;
+import org.pinion.names.common.store.NameOptions;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.denylist.Denylist;

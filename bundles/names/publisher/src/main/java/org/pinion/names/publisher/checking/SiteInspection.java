@@ -32,7 +32,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.names.publisher.store.NameOptions;
+import org.pinion.names.common.store.NameOptions;
 
 /** One walk over a directory that finds unusable rules, broken links, secrets and an empty build. For one thread. */
 final class SiteInspection implements SiteTree {

@@ -31,16 +31,15 @@ import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.names.publisher.pins.ReplicationCheck;
-import org.pinion.names.publisher.pins.VersionPins;
+import org.pinion.names.common.owners.VersionPins;
+import org.pinion.names.common.store.NameHead;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.SourceSequences;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.names.publisher.settings.NameSettings;
-import org.pinion.names.publisher.store.NameHead;
-import org.pinion.names.publisher.store.NameStore;
-import org.pinion.names.publisher.store.NameVersion;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.SourceSequences;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionPolicy;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.events.Event;
@@ -53,6 +52,9 @@ import org.pinion.spi.names.ResolveOptions;
 import org.pinion.spi.names.ResolvedName;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.stored.StorageStatus;
+import org.pinion.spi.stored.StorageWatch;
+import org.pinion.spi.stored.StoredPins;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -79,7 +81,7 @@ public final class FollowJob implements AutoCloseable {
     private final PeerId self;
     private final NameStore store;
     private final VersionPins pins;
-    private final ReplicationCheck replication;
+    private final Part<StoredPins> stored;
     private final Executors executors;
     private final EventLog events;
     private final Part<NameResolver> resolver;
@@ -117,10 +119,10 @@ public final class FollowJob implements AutoCloseable {
             EventLog events) {
         this.self = self;
         this.store = store;
-        pins = new VersionPins(parts);
+        pins = new VersionPins(store.namespace(), parts);
         this.executors = executors;
         this.events = events;
-        replication = new ReplicationCheck(parts);
+        stored = parts.of(StoredPins.class);
         resolver = parts.of(NameResolver.class);
         node = parts.of(IpfsSwarm.class);
         workers = executors.workers("names.following", THREADS, MAX_QUEUED);
@@ -315,13 +317,14 @@ public final class FollowJob implements AutoCloseable {
             PublishAttempt attempt = running.get(i);
             String obstacle;
             try {
-                ReplicationCheck.Copies copies = replication.of(pins.ensure(history, attempt, List.of()));
-                if (copies.areEnough()) {
+                StorageStatus copies =
+                        copiesOf(pins.ensure(history, attempt, List.of()).cid());
+                if (copies.isStored()) {
                     supersede(history, running.subList(i + 1, running.size()));
                     switchTo(history.name(), attempt);
                     break;
                 }
-                boolean isLate = copies.failing()
+                boolean isLate = copies.missing().stream().anyMatch(StorageStatus.MissingCopy::failed)
                         || attempt.started().plus(SLOW_REPLICATION).isBefore(now());
                 obstacle =
                         isLate ? attempt.cid() + " is not replicated; \"status " + attempt.cid() + "\" shows why" : "";
@@ -331,6 +334,12 @@ public final class FollowJob implements AutoCloseable {
             failure = i == 0 ? obstacle : failure;
         }
         return failure;
+    }
+
+    private StorageStatus copiesOf(Cid cid) {
+        try (StorageWatch watch = stored.get().watch(cid)) {
+            return Waits.await(watch.next(Duration.ZERO), RESOLVE_TIMEOUT, "asking for the copies of " + cid);
+        }
     }
 
     private void switchTo(String name, PublishAttempt attempt) {

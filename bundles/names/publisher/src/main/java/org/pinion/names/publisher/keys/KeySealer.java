@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
-import org.pinion.names.publisher.store.NameKey;
+import org.pinion.names.common.store.NameKey;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.Keyring;

@@ -15,24 +15,23 @@ package org.pinion.names.publisher.publishing;
 
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.pinion.common.KeyedLock;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.names.common.store.NameHead;
+import org.pinion.names.common.store.NameKey;
+import org.pinion.names.common.store.NameOptions;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionDetails;
+import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.publisher.keys.KeySealer;
 import org.pinion.names.publisher.keys.PublishingPeers;
 import org.pinion.names.publisher.keys.RecordSigner;
-import org.pinion.names.publisher.store.NameHead;
-import org.pinion.names.publisher.store.NameKey;
-import org.pinion.names.publisher.store.NameOptions;
-import org.pinion.names.publisher.store.NameStore;
-import org.pinion.names.publisher.store.NameVersion;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.VersionDetails;
-import org.pinion.names.publisher.store.VersionHistory;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.HttpStatusException;
@@ -78,37 +77,9 @@ public final class NamePublisher {
         this.events = events;
     }
 
-    /** Claims the pin of an attempt. */
-    void begin(String name, PublishAttempt attempt) {
+    /** Fails unless this peer or another one can sign a new version. */
+    void checkCanSign(String name) {
         signer.checkCanSign(store.get(name));
-        store.put(name, attempt);
-    }
-
-    /** Records a change of a running attempt. */
-    void update(String name, PublishAttempt attempt) {
-        store.put(name, attempt);
-    }
-
-    /** Gives an attempt up, so that its pin is released. */
-    void abandon(String name, PublishAttempt attempt, String reason) {
-        try {
-            store.put(name, attempt.failed(reason, clock.instant()));
-        } catch (ClusterException e) {
-            LOG.warn(
-                    "the pin {} of a failed publish of {} stays until {}: {}",
-                    attempt.cid(),
-                    name,
-                    attempt.deadline(),
-                    e.getMessage());
-        }
-    }
-
-    List<VersionHistory> readAllHistories() {
-        return store.readAll();
-    }
-
-    VersionHistory history(String name) {
-        return store.get(name);
     }
 
     /**

@@ -22,6 +22,10 @@ import java.util.stream.Collectors;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.common.owners.VersionSource;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.VersionHistory;
 import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
@@ -32,29 +36,27 @@ import org.pinion.spi.owner.PinOwner;
 /** Answers other bundles from memory: what a name points to, which pins the names need, and whose they are. Thread-safe; never blocks. */
 public final class NameLookup implements ClusterNames, LocalNames, PinClaims, VersionOwners {
 
-    private volatile Tables tables =
-            new Tables(Map.of(), Map.of(), Map.of(), Map.of(), new VersionIndex(List.of()), Map.of());
+    private final NameStore store;
+    private volatile Tables tables = new Tables(Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
 
     private record Tables(
             Map<String, Target> targets,
             Map<String, SiteOptions> optionsByName,
             Map<PeerId, SiteOptions> optionsByKey,
             Map<PeerId, IpnsRecord> records,
-            VersionIndex versions,
+
             Map<String, List<Cid>> owned) {}
 
     /** Knows no names until the first {@link #update}. */
-    public NameLookup() {}
+    public NameLookup(NameStore store) {
+        this.store = store;
+    }
 
-    /** Replaces what it knows. */
-    public void update(Collection<VersionHistory> histories) {
-        Tables next = new Tables(
-                new HashMap<>(),
-                new HashMap<>(),
-                new HashMap<>(),
-                new HashMap<>(),
-                new VersionIndex(histories),
-                owned(histories));
+    /** Reads the store again. */
+    public void update() {
+        List<VersionHistory> histories = store.all();
+        Tables next = new Tables(new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>(), owned(histories));
+
         for (VersionHistory history : histories) {
             next.records.putAll(history.records());
             if (!history.isFollow() && history.live().isPresent()) {
@@ -106,12 +108,10 @@ public final class NameLookup implements ClusterNames, LocalNames, PinClaims, Ve
         return Optional.ofNullable(tables.records.get(name));
     }
 
-    public VersionIndex versions() {
-        return tables.versions;
-    }
-
     @Override
     public Optional<String> claim(Cid cid) {
-        return versions().owners(cid).stream().map(PinOwner::protection).findFirst();
+        return VersionSource.owners(store, cid).stream()
+                .map(PinOwner::protection)
+                .findFirst();
     }
 }

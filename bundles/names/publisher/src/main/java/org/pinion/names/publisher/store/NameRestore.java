@@ -21,6 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pinion.names.common.store.NameHead;
+import org.pinion.names.common.store.NameRow;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.VersionHistory;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.toolkit.internal.RestoreRule;
@@ -35,7 +40,7 @@ public final class NameRestore implements RestoreRule {
 
     @Override
     public String table() {
-        return NameStore.TABLE.name();
+        return SiteNamespace.TABLE_NAME;
     }
 
     @Override
@@ -58,7 +63,7 @@ public final class NameRestore implements RestoreRule {
             String name = history.name();
             history.head()
                     .flatMap(current -> earlierHead(history, current, heads.get(name), withVersions.contains(name)))
-                    .ifPresent(head -> revived.add(NameStore.record(name, head)));
+                    .ifPresent(head -> revived.add(store.record(name, head)));
         }
         return revived;
     }

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The cluster records of names and follows, and what each peer derives from them: the live version and the kept ones. */
+/** The table of published and followed names, its lookups and its restore. */
 @NullMarked
 package org.pinion.names.publisher.store;
 

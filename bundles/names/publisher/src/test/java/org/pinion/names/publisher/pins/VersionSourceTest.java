@@ -20,13 +20,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.pinion.names.common.owners.VersionSource;
 import org.pinion.names.publisher.store.NameStoreFixture;
-import org.pinion.names.publisher.store.VersionIndex;
+import org.pinion.names.publisher.store.SiteNamespace;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.PinOwner;
 
 class VersionSourceTest extends NameStoreFixture {
-    private final VersionSource source = new VersionSource(VersionIndex.NAME, store, lookup, executors::nanoTime);
+    private final VersionSource source = new VersionSource(SiteNamespace.NAME, store, executors);
 
     private boolean restore(int content, String id) {
         return source.restore(cid(content), List.of(id), START);
@@ -34,7 +35,8 @@ class VersionSourceTest extends NameStoreFixture {
 
     @Test
     void aVersionOwnsItsContentUntilNewerOnesDisplaceIt() {
-        OwnerId first = VersionIndex.versionId(SITE, publish(SITE, 1).id());
+        OwnerId first =
+                VersionSource.ownerId(store.namespace(), SITE, publish(SITE, 1).id());
         putHead(FOLLOW, false);
         publish(FOLLOW, 1);
         publish(SITE, 2);

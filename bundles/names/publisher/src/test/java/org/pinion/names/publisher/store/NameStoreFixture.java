@@ -22,6 +22,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.names.common.store.NameHead;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.SourceSequences;
+import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.spi.part.Parts;
 
 /** The records of names on one peer, without the jobs that act on them. */
@@ -35,14 +40,13 @@ public abstract class NameStoreFixture {
     private final TestServices services = new TestServices();
     protected final MemoryClusterRecords records = new MemoryClusterRecords().registerIn(services);
     protected final ManualExecutors executors = new ManualExecutors();
-    protected final NameStore store = new NameStore(new Parts(services.context()), executors);
-    protected final NameLookup lookup = new NameLookup();
+    protected final NameStore store = new NameStore(SiteNamespace.INSTANCE, new Parts(services.context()), executors);
 
     private long sequence;
 
     @BeforeEach
     void followTheRecords() {
-        store.start(names -> lookup.update(store.all()));
+        store.start(changes -> {});
     }
 
     /** An attempt that has ten minutes, and is not stored yet. */

@@ -11,13 +11,14 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.publishing;
+package org.pinion.names.common.switching;
 
-import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionHistory;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.exec.Executors;
 
@@ -29,12 +30,12 @@ import org.pinion.spi.exec.Executors;
  * both wait. A reservation of another attempt never causes a refusal, because that attempt may still fail.
  */
 final class QuotaCheck {
-    private static final Comparator<PublishAttempt> OLDEST_FIRST =
-            Comparator.comparing(PublishAttempt::started).thenComparing(PublishAttempt::id);
+
     private static final String UNKNOWN_SIZE = "no holder has reported its size, which the quota needs";
 
     private final VersionQuota quota;
-    private final NamePublisher publisher;
+    private final NameStore store;
+    private final SwitchRules rules;
     private final Executors executors;
     private final String name;
 
@@ -42,13 +43,14 @@ final class QuotaCheck {
     private String obstacle = UNKNOWN_SIZE;
 
     /** Throws {@link QuotaExceededException} if not even one byte is free. */
-    QuotaCheck(VersionQuota quota, NamePublisher publisher, Executors executors, String name, PublishAttempt attempt) {
-        this.quota = quota;
-        this.publisher = publisher;
-        this.executors = executors;
-        this.name = name;
-        this.attempt = attempt;
-        quota.budgetFor(publisher.history(name), attempt).ifPresent(budget -> budget.check(1));
+    QuotaCheck(VersionSwitch.Services services, VersionSwitch.Request request, SwitchRules rules) {
+        this.rules = rules;
+        quota = services.quota();
+        store = services.store();
+        executors = services.executors();
+        name = request.name();
+        attempt = request.attempt();
+        budget(store.get(name)).ifPresent(budget -> budget.check(1));
     }
 
     /**
@@ -58,8 +60,7 @@ final class QuotaCheck {
      * @throws QuotaExceededException if the size, or what this peer has fetched of the content, is too large
      */
     boolean allowsSwitch(boolean hasEnoughCopies) {
-        VersionQuota.Budget budget =
-                quota.budgetFor(publisher.history(name), attempt).orElse(null);
+        VersionQuota.Budget budget = budget(store.get(name)).orElse(null);
         if (budget == null) {
             return hasEnoughCopies;
         }
@@ -71,6 +72,11 @@ final class QuotaCheck {
         }
         obstacle = "another publish of " + attempt.owner() + " has reserved the quota that it needs";
         return reserveBesideOthers(size.getAsLong());
+    }
+
+    /** Content that the name keeps already needs no quota, so a user who is over the quota can still roll back. */
+    private Optional<VersionQuota.Budget> budget(VersionHistory history) {
+        return history.kept().contains(attempt.cid()) ? Optional.empty() : rules.budget(history);
     }
 
     /** The attempt with its reservation. */
@@ -87,13 +93,13 @@ final class QuotaCheck {
         while (true) {
             // The reservations are read before the usage, so a version that switches in between counts twice instead of
             // not at all.
-            List<VersionHistory> histories = publisher.readAllHistories();
+            List<VersionHistory> histories = quota.readHistories(attempt.owner());
             List<PublishAttempt> others = otherReservations(histories);
             long needed = bytes
                     + others.stream().mapToLong(PublishAttempt::reservedBytes).sum()
                     + ReservedBytes.unmeasured(histories, attempt.owner(), quota::size);
             boolean fits = fits(needed);
-            if (!fits && others.stream().anyMatch(other -> OLDEST_FIRST.compare(other, attempt) < 0)) {
+            if (!fits && others.stream().anyMatch(other -> PublishAttempt.OLDEST_FIRST.compare(other, attempt) < 0)) {
                 reserve(0);
                 return false;
             }
@@ -106,17 +112,15 @@ final class QuotaCheck {
 
     /** False also if the name has switched meanwhile, because the budget may then count a released version twice. */
     private boolean fits(long bytes) {
-        VersionHistory history = publisher.history(name);
-        return quota.budgetFor(history, attempt)
-                        .map(budget -> budget.fits(bytes))
-                        .orElse(true)
-                && history.kept().equals(publisher.history(name).kept());
+        VersionHistory history = store.get(name);
+        return budget(history).map(budget -> budget.fits(bytes)).orElse(true)
+                && history.kept().equals(store.get(name).kept());
     }
 
     private void reserve(long bytes) {
         if (attempt.reservedBytes() != bytes) {
             attempt = attempt.reserving(bytes);
-            publisher.update(name, attempt);
+            store.put(name, attempt);
         }
     }
 

@@ -11,9 +11,8 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.store;
+package org.pinion.names.common.store;
 
-import java.util.List;
 import java.util.Map;
 import org.pinion.common.site.HiddenFiles;
 import org.pinion.spi.names.SiteOptions;
@@ -22,16 +21,14 @@ import org.pinion.spi.names.SiteOptions;
 public record NameOptions(SiteOptions site, HiddenFiles hidden) {
     static final NameOptions OF_NEW_NAME = new NameOptions(SiteOptions.ON, HiddenFiles.DEFAULT);
 
-    /** For a name whose versions have no options stored. */
-    static final NameOptions OFF = new NameOptions(SiteOptions.OFF, HiddenFiles.DEFAULT);
+    /** For a name that is no site, or whose versions have no options stored. */
+    public static final NameOptions OFF = new NameOptions(SiteOptions.OFF, HiddenFiles.DEFAULT);
 
     static NameOptions read(Map<?, ?> row) {
-        List<String> included = row.get("include") instanceof List<?> names
-                ? names.stream().map(String::valueOf).toList()
-                : List.of();
+
         return new NameOptions(
                 new SiteOptions(RowFields.flag(row, "clean_urls"), RowFields.flag(row, "not_found_page")),
-                new HiddenFiles(RowFields.flag(row, "hidden"), included));
+                new HiddenFiles(RowFields.flag(row, "hidden"), RowFields.texts(row, "include")));
     }
 
     Map<String, Object> row() {

@@ -11,14 +11,18 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.store;
+package org.pinion.names.common.store;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
 
 /**
  * A switch of a name to replicated content.
@@ -76,10 +80,34 @@ public record NameVersion(
                 id, cid, sequence, origin, time, author, owner, reservedBytes, policy, later, records, details);
     }
 
-    /** This version under the changed policy of its follow. */
+    /** This version under another policy. */
     public NameVersion withPolicy(VersionPolicy changed) {
         return new NameVersion(
                 id, cid, sequence, origin, time, author, owner, reservedBytes, changed, source, records, details);
+    }
+
+    /** A copy that takes the place of this version after its end. All peers derive the same one. */
+    public NameVersion revived() {
+        String next =
+                UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).toString();
+        return new NameVersion(
+                next,
+                cid,
+                sequence + 1,
+                origin + 1,
+                time,
+                author,
+                owner,
+                reservedBytes,
+                policy,
+                source,
+                records,
+                details);
+    }
+
+    /** The pin that it asks for. */
+    public Pin pin() {
+        return Pin.of(cid, policy.terms()).withTimestamp(time.truncatedTo(ChronoUnit.SECONDS));
     }
 
     /** This version with its number and options. */

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.store;
+package org.pinion.names.common.store;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -11,8 +11,12 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** The pins of versions: making them, waiting for their copies, restoring and releasing them. */
+/** Versions as owners of pins. It is not a contract, and may change in any release. */
+@Export
+@Version("0.1.0")
 @NullMarked
-package org.pinion.names.publisher.pins;
+package org.pinion.names.common.owners;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -11,12 +11,12 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.store;
+package org.pinion.names.common.store;
 
 import java.util.Map;
 
-/** A row of the table {@code names}. */
-interface NameRow {
+/** A row of the table of a {@link Namespace}. */
+public interface NameRow {
     /** The fields that are stored. */
     Map<String, Object> row();
 

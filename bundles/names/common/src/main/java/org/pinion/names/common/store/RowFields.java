@@ -11,10 +11,11 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.store;
+package org.pinion.names.common.store;
 
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -68,5 +69,12 @@ final class RowFields {
                     .forEach(name -> values.put(String.valueOf(name), field.apply(nested, String.valueOf(name))));
         }
         return values;
+    }
+
+    /** A list of texts; empty if it is missing. */
+    static List<String> texts(Map<?, ?> row, String key) {
+        return row.get(key) instanceof List<?> values
+                ? values.stream().map(String::valueOf).toList()
+                : List.of();
     }
 }

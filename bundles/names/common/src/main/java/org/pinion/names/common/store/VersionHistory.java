@@ -11,11 +11,12 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.store;
+package org.pinion.names.common.store;
 
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -24,14 +25,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.endpoint.HttpStatusException;
 
 /**
- * Everything that the records say about one name of the cluster, such as {@code blog}, or one followed name, such as
- * {@code /ipns/example.org}. Peers with the same records derive the same live version. Immutable.
+ * Everything that the records say about one name: a site such as {@code blog}, a followed name such as {@code /ipns/example.org}, or the
+ * name of a pin. Peers with the same records derive the same live version. Immutable.
  */
 public final class VersionHistory {
     private static final long SEQUENCES_PER_MILLISECOND = 1000;
@@ -43,32 +47,34 @@ public final class VersionHistory {
     private final @Nullable NameHead head;
     private final List<NameVersion> allVersions;
     private final List<NameVersion> versions;
+    private final List<NameVersion> latestVersions;
     private final List<NameVersion> keptVersions;
+    private final Map<String, VersionEnd> ends = new TreeMap<>();
+    private final Map<String, Instant> displacedAt = new HashMap<>();
     private final List<PublishAttempt> attempts;
     private final List<NameKey> keys;
     private final String failure;
     private final Map<PeerId, IpnsRecord> records = new HashMap<>();
     private final Map<String, VersionDetails> detailsById;
 
-    VersionHistory(
-            String name,
-            @Nullable NameHead head,
-            List<NameVersion> allVersions,
-            List<PublishAttempt> attempts,
-            List<NameKey> keys,
-            String failure) {
+    VersionHistory(String name, Collection<NameRow> rows) {
         this.name = name;
-        this.head = head;
-        this.allVersions = allVersions.stream().sorted(NEWEST_FIRST).toList();
+        this.head = select(rows, NameHead.class).findFirst().orElse(null);
+        select(rows, VersionEnd.class).forEach(end -> ends.put(end.id(), end));
+        this.allVersions = select(rows, NameVersion.class).sorted(NEWEST_FIRST).toList();
         this.versions = this.allVersions.stream().filter(this::counts).toList();
-        this.keptVersions = keep(versions, policy().map(VersionPolicy::keep).orElse(0));
-        this.attempts = attempts.stream()
-                .sorted(Comparator.comparing(PublishAttempt::started)
-                        .thenComparing(PublishAttempt::id)
-                        .reversed())
+        this.latestVersions = replay(versions, policy().map(VersionPolicy::keep).orElse(0));
+        this.keptVersions = latestVersions.stream()
+                .filter(version -> !ends.containsKey(version.id()))
                 .toList();
-        this.keys = keys.stream().sorted(NameKey.PRIMARY_FIRST).toList();
-        this.failure = failure;
+        this.attempts = select(rows, PublishAttempt.class)
+                .sorted(PublishAttempt.OLDEST_FIRST.reversed())
+                .toList();
+        this.keys = select(rows, NameKey.class).sorted(NameKey.PRIMARY_FIRST).toList();
+        this.failure = select(rows, NameRow.FollowFailure.class)
+                .map(NameRow.FollowFailure::text)
+                .findFirst()
+                .orElse("");
         this.detailsById = completeDetails(versions);
         for (NameKey key : keys) {
             versions.stream()
@@ -78,8 +84,8 @@ public final class VersionHistory {
         }
     }
 
-    static VersionHistory empty(String name) {
-        return new VersionHistory(name, null, List.of(), List.of(), List.of(), "");
+    private static <T> Stream<T> select(Collection<NameRow> rows, Class<T> kind) {
+        return rows.stream().filter(kind::isInstance).map(kind::cast);
     }
 
     /** One side of a partition can switch a follow to an older record after the other side has seen a newer one. */
@@ -96,14 +102,14 @@ public final class VersionHistory {
     }
 
     /** Replays the switches, because a higher limit must not bring back a released version, whose blocks may be gone. */
-    private static List<NameVersion> keep(List<NameVersion> newestFirst, int limit) {
+    private List<NameVersion> replay(List<NameVersion> newestFirst, int limit) {
         Deque<NameVersion> kept = new ArrayDeque<>();
         for (int i = newestFirst.size() - 1; i >= 0; i--) {
             NameVersion version = newestFirst.get(i);
             kept.removeIf(older -> older.cid().equals(version.cid()));
             kept.addFirst(version);
             while (kept.size() > version.policy().keep()) {
-                kept.removeLast();
+                displacedAt.put(kept.removeLast().id(), version.time());
             }
         }
         return kept.stream().limit(limit).toList();
@@ -132,6 +138,7 @@ public final class VersionHistory {
         }
     }
 
+    /** The name as the keys of its records have it. */
     public String name() {
         return name;
     }
@@ -146,6 +153,7 @@ public final class VersionHistory {
         return isFollow() && head != null && !head.stopped();
     }
 
+    /** The last removal, follow or unfollow. */
     public Optional<NameHead> head() {
         return Optional.ofNullable(head);
     }
@@ -160,13 +168,16 @@ public final class VersionHistory {
         return allVersions;
     }
 
+    /** The current version, which is the newest one that is kept. */
     public Optional<NameVersion> live() {
-        return versions.stream().findFirst();
+        return keptVersions.stream().findFirst();
     }
 
     /** The policy that is in effect; empty before the first version of a name of the cluster. */
     public Optional<VersionPolicy> policy() {
-        return isFollow() && head != null ? Optional.of(head.policy()) : live().map(NameVersion::policy);
+        return isFollow() && head != null
+                ? Optional.of(head.policy())
+                : versions.stream().findFirst().map(NameVersion::policy);
     }
 
     /** The details of one of the {@link #versions}. One that has none stored gets the next number and its predecessor's options. */
@@ -198,6 +209,55 @@ public final class VersionHistory {
         return keptVersions;
     }
 
+    /** The kept versions, and those among them that have ended. An ended one keeps its place, or a released version would return. */
+    public List<NameVersion> latestVersions() {
+        return latestVersions;
+    }
+
+    /** The kept versions that a switch to new content releases, if it keeps that many. */
+    public List<NameVersion> displacedBy(int keep) {
+        return latestVersions.stream()
+                .skip(keep - 1L)
+                .filter(keptVersions::contains)
+                .toList();
+    }
+
+    /** When newer versions displaced a version; empty if they have not, or if one of them has its content. */
+    public Optional<Instant> displacedAt(NameVersion version) {
+        return Optional.ofNullable(displacedAt.get(version.id()));
+    }
+
+    /** The recorded ends by their IDs. */
+    public Map<String, VersionEnd> ends() {
+        return Collections.unmodifiableMap(ends);
+    }
+
+    /** The CIDs of all its versions and attempts. */
+    public List<Cid> cids() {
+        return Stream.concat(
+                        allVersions.stream().map(NameVersion::cid),
+                        attempts.stream().map(PublishAttempt::cid))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * The version with a label such as {@code v2}.
+     *
+     * @throws HttpStatusException 409 if peers have given that label to different content
+     */
+    public Optional<NameVersion> labelled(String label) {
+        List<NameVersion> found = versions.stream()
+                .filter(version -> details(version).label().equals(label))
+                .toList();
+        List<Cid> candidates = found.stream().map(NameVersion::cid).distinct().toList();
+        if (candidates.size() > 1) {
+            throw new HttpStatusException(
+                    409, "several peers published " + label + " concurrently; give one of the CIDs " + candidates);
+        }
+        return found.stream().findFirst();
+    }
+
     /** The version that a rollback restores. After a rollback it is an earlier one, so that repeating it goes further back. */
     public Optional<NameVersion> previous() {
         return live().flatMap(live -> versions.stream()
@@ -214,7 +274,8 @@ public final class VersionHistory {
     /** The attempts that still need their pins, newest first. */
     public List<PublishAttempt> running(Instant now) {
         return attempts.stream()
-                .filter(attempt -> attempt.isRunning(now) && !hasSucceeded(attempt))
+                .filter(attempt ->
+                        attempt.isRunning(now) && !hasSucceeded(attempt) && !ends.containsKey(attempt.claimId()))
                 .filter(attempt -> !isFollow() || head == null || !head.stopped())
                 .toList();
     }
@@ -246,7 +307,12 @@ public final class VersionHistory {
 
     /** Whether the name has no record. */
     public boolean isEmpty() {
-        return head == null && allVersions.isEmpty() && attempts.isEmpty() && keys.isEmpty() && failure.isEmpty();
+        return head == null
+                && allVersions.isEmpty()
+                && attempts.isEmpty()
+                && keys.isEmpty()
+                && ends.isEmpty()
+                && failure.isEmpty();
     }
 
     /** The highest sequence that is known to have been used. */

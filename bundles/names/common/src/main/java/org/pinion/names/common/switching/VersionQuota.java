@@ -11,14 +11,17 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.publishing;
+package org.pinion.names.common.switching;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionPolicy;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.QuotaExceededException;
@@ -32,6 +35,8 @@ import org.pinion.toolkit.guard.Guards;
 /** Tells how much of their owners' quotas on bytes new versions may use, and how much they need. Any thread; may block on the disk. */
 public final class VersionQuota {
 
+    private final NameStore store;
+    private final List<NameStore> allStores;
     private final Guards guards;
     private final Part<PinSizes> sizes;
 
@@ -61,8 +66,10 @@ public final class VersionQuota {
         }
     }
 
-    /** Looks its services up when they are needed. */
-    public VersionQuota(Parts parts) {
+    /** For the names of one store. The stores of other namespaces are services, because their versions share the quota. */
+    public VersionQuota(NameStore store, Parts parts) {
+        this.store = store;
+        allStores = parts.all(NameStore.class, () -> {});
         guards = new Guards(parts);
         sizes = parts.of(PinSizes.class);
 
@@ -71,28 +78,37 @@ public final class VersionQuota {
 
     /** The budget for a new version of a name; empty if it has no owner, or the owner's bytes are not limited. */
     public Optional<Budget> budget(VersionHistory history, String owner, VersionPolicy policy) {
+        return budget(
+                owner,
+                history.displacedBy(policy.keep()).stream()
+                        .filter(version -> version.owner().equals(owner))
+                        .map(NameVersion::cid)
+                        .toList());
+    }
+
+    /** The budget for a version after which its owner is no longer charged for the {@code released} content. */
+    public Optional<Budget> budget(String owner, List<Cid> released) {
         if (owner.isEmpty()) {
             return Optional.empty();
         }
         return guards.allowance(owner).map(allowance -> {
-            long releasedBytes = history.keptVersions().stream()
-                    .skip(policy.keep() - 1L)
-                    .filter(version -> version.owner().equals(owner))
-                    .mapToLong(version -> sizes.get().size(version.cid()).orElse(0))
+            long releasedBytes = released.stream()
+                    .mapToLong(cid -> sizes.get().size(cid).orElse(0))
                     .sum();
             return new Budget(owner, Math.max(0, allowance.usedBytes() - releasedBytes), allowance.allowedBytes());
         });
     }
 
-    /** Content that the name keeps already needs no quota, so a user who is over the quota can still roll back. */
-    Optional<Budget> budgetFor(VersionHistory history, PublishAttempt attempt) {
-        return history.kept().contains(attempt.cid())
-                ? Optional.empty()
-                : budget(history, attempt.owner(), attempt.policy());
+    /** The histories in all namespaces that can count against a user's quota, as the records have them now. */
+    List<VersionHistory> readHistories(String user) {
+        return Stream.concat(Stream.of(store), allStores.stream())
+                .distinct()
+                .flatMap(one -> one.readOfUser(user).stream())
+                .toList();
     }
 
     /** The size of content, if a holder has reported it to this peer. */
-    OptionalLong size(Cid cid) {
+    public OptionalLong size(Cid cid) {
         return sizes.get().sizeAtDepth(Pin.of(cid, PinOptions.NONE));
     }
 

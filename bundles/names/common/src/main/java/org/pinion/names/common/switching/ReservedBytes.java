@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.publishing;
+package org.pinion.names.common.switching;
 
 import java.time.Instant;
 import java.time.InstantSource;
@@ -20,10 +20,10 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.names.publisher.store.NameStore;
-import org.pinion.names.publisher.store.NameVersion;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.VersionHistory;
+import org.pinion.names.common.store.NameStore;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionHistory;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.names.VersionReservations;
 import org.pinion.spi.part.Part;
@@ -45,7 +45,7 @@ public final class ReservedBytes implements VersionReservations {
     @Override
     public long reservedBytes(String user) {
         store.refresh();
-        List<VersionHistory> histories = store.all();
+        List<VersionHistory> histories = store.ofUser(user);
         return attempts(histories, user, clock.instant())
                         .mapToLong(PublishAttempt::reservedBytes)
                         .sum()

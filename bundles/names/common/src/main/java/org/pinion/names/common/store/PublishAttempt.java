@@ -11,10 +11,11 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.store;
+package org.pinion.names.common.store;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -47,6 +48,10 @@ public record PublishAttempt(
     /** The failure of an attempt that nobody has finished. */
     public static final String INTERRUPTED = "the client or the peer stopped";
 
+    /** The order in which concurrent attempts take precedence. */
+    public static final Comparator<PublishAttempt> OLDEST_FIRST =
+            Comparator.comparing(PublishAttempt::started).thenComparing(PublishAttempt::id);
+
     /** Other peers honor the lease this much longer, because their clocks may be ahead. */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
@@ -61,6 +66,16 @@ public record PublishAttempt(
             SourceSequences source) {
         UUID id = new UUID(random.nextLong(), random.nextLong());
         return new PublishAttempt(id.toString(), cid, now, deadline, author, "", 0, policy, source, "");
+    }
+
+    /** Its ID as an owner. That of its version differs, so that the end of the attempt is no evidence against a version that is late. */
+    public String claimId() {
+        return claimId(id);
+    }
+
+    /** The {@link #claimId()} of the attempt that has led to a version. */
+    public static String claimId(String versionId) {
+        return "attempt-" + versionId;
     }
 
     /** This attempt with an owner. */

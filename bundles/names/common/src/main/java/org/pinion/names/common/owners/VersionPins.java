@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.names.publisher.pins;
+package org.pinion.names.common.owners;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -19,13 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.names.publisher.store.NameVersion;
-import org.pinion.names.publisher.store.PublishAttempt;
-import org.pinion.names.publisher.store.VersionHistory;
-import org.pinion.names.publisher.store.VersionIndex;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.Namespace;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionHistory;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -42,14 +43,16 @@ import org.slf4j.LoggerFactory;
 
 /** Claims the pins of attempts and versions. The cluster releases them when their records say so. Thread-safe; blocks. */
 public final class VersionPins {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.publisher");
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.common");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private final Namespace namespace;
     private final Part<Pinset> pinset;
     private final Part<PinOwners> owners;
 
     /** Looks its services up when they are needed. */
-    public VersionPins(Parts parts) {
+    public VersionPins(Namespace namespace, Parts parts) {
+        this.namespace = namespace;
         pinset = parts.of(Pinset.class);
         owners = parts.of(PinOwners.class);
     }
@@ -70,11 +73,7 @@ public final class VersionPins {
         Cid cid = attempt.cid();
         boolean settled = owners.get().review(cid);
         Pin existing = pins.get(cid).orElse(null);
-        if (existing != null && existing.type() != PinType.DATA) {
-            throw new ClusterException(
-                    ErrorCode.BAD_REQUEST,
-                    cid + " is sharded content, which a name cannot keep; add it without --shard");
-        }
+        requireNotSharded(existing);
         if (existing != null && settled) {
             return existing;
         }
@@ -82,16 +81,41 @@ public final class VersionPins {
                 .flatMap(live -> pins.get(live.cid()))
                 .map(Pin::allocations)
                 .orElse(List.of());
+        List<PeerId> preferred =
+                Stream.concat(holders.stream(), earlier.stream()).distinct().toList();
         return claim(
-                VersionIndex.attemptId(history.name(), attempt.id()),
-                cid,
-                Stream.concat(holders.stream(), earlier.stream()).distinct().toList());
+                history.name(),
+                attempt.claimId(),
+                Pin.of(cid, PinOptions.builder().userAllocations(preferred).build()));
+    }
+
+    /** Claims the pin of an attempt whose blocks an add has just stored on the allocations of {@code added}. */
+    public void claimAdded(String name, PublishAttempt attempt, Pin added) {
+        requireNotSharded(pinset.get().get(added.cid()).orElse(null));
+        claim(name, attempt.claimId(), added);
+    }
+
+    private static void requireNotSharded(@Nullable Pin existing) {
+        if (existing != null && existing.type() != PinType.DATA) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    existing.cid() + " is sharded content, which a name cannot keep; add it without --shard");
+        }
+    }
+
+    /** Adjusts a pin to its owners now, so that a client sees the effect of its command. If that fails, the review does it later. */
+    public void reconcile(Cid cid) {
+        try {
+            Waits.await(owners.get().reconcile(cid).thenApply(done -> true), TIMEOUT, "adjusting the pin " + cid);
+        } catch (ClusterException e) {
+            LOG.warn("the pin {} is adjusted to its versions later: {}", cid, e.getMessage());
+        }
     }
 
     /** Hands a pin over from an attempt to its version. */
     public void switched(String name, NameVersion version) {
         try {
-            claim(VersionIndex.versionId(name, version.id()), version.cid(), List.of());
+            claim(name, version.id(), Pin.of(version.cid(), PinOptions.NONE));
         } catch (ClusterException e) {
             LOG.warn("the pin {} is adjusted to the new version of {} later: {}", version.cid(), name, e.getMessage());
         }
@@ -99,7 +123,7 @@ public final class VersionPins {
 
     /** Empty unless the operator's pin of the same CID overrides the metadata of a version. */
     public String metadataWarning(NameVersion version) {
-        Map<String, String> wanted = version.policy().metadata();
+        Map<String, String> wanted = version.policy().terms().metadata();
         boolean isOverridden = !wanted.isEmpty()
                 && pinset.get()
                         .get(version.cid())
@@ -112,23 +136,17 @@ public final class VersionPins {
                 : "";
     }
 
-    private Pin claim(OwnerId owner, Cid cid, List<PeerId> preferred) {
-        Pin content =
-                Pin.of(cid, PinOptions.builder().userAllocations(preferred).build());
+    private Pin claim(String name, String id, Pin content) {
+        OwnerId owner = VersionSource.ownerId(namespace, name, id);
         return Waits.await(
                 owners.get().claim(new PinOwners.Claim(owner, content, List.of(), List.of())),
                 TIMEOUT,
-                "pinning " + cid);
+                "pinning " + content.cid());
     }
 
     /** Has the pins of all versions and attempts of a name adjusted, and returns the CIDs for which that is still to be done. */
     public List<Cid> review(VersionHistory history) {
-        return Stream.concat(
-                        history.allVersions().stream().map(NameVersion::cid),
-                        history.attempts().stream().map(PublishAttempt::cid))
-                .distinct()
-                .filter(cid -> !owners.get().review(cid))
-                .toList();
+        return history.cids().stream().filter(cid -> !owners.get().review(cid)).toList();
     }
 
     /** See {@link PinOwners#agreedTime}. */

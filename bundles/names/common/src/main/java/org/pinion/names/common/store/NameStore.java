@@ -1,0 +1,295 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.common.store;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.pinion.ipld.dag.DagCbor;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.toolkit.table.RowCodec;
+import org.pinion.toolkit.table.TableRows;
+import org.pinion.toolkit.table.TableView;
+
+/**
+ * Reads and writes the table of a {@link Namespace}, and keeps it in memory. Each version, attempt and key has a
+ * record of its own, so concurrent publishes never overwrite each other. Keys are {@code NAME KIND ID}, and values dag-cbor.
+ * Thread-safe; writes block until they are durable and visible here.
+ */
+public final class NameStore {
+
+    /** About twice what the longest histories of the most names take. */
+    public static final int MAX_ROWS = 500_000;
+
+    /** Reads and writes the rows of any namespace. */
+    public static final RowCodec<NameRow> CODEC = RowCodec.of(row -> DagCbor.encode(row.row()), NameStore::decode);
+
+    /** What the key of a {@link VersionEnd} ends with, for the policy of a table. Its ID therefore comes before its kind. */
+    public static final String END_SUFFIX = " end";
+
+    private static final String VERSION = "version";
+    private static final String ATTEMPT = "attempt";
+    private static final String KEY = "key";
+    private static final String HEAD = "head";
+    private static final String STATUS = "status";
+    private static final String SINGLE = "-";
+
+    private final Namespace namespace;
+    private final TableRows<NameRow> rows;
+    private final TableView<NameRow> view;
+    private final NavigableMap<String, VersionHistory> histories = new ConcurrentSkipListMap<>();
+
+    /** The sorted names that have a record of each CID. */
+    private final Map<Cid, List<String>> namesByCid = new ConcurrentHashMap<>();
+
+    /** The history of a name before and after its records were read again. */
+    public record Change(VersionHistory before, VersionHistory after) {
+        /** The name. */
+        public String name() {
+            return after.name();
+        }
+    }
+
+    /** Is empty until it has been started and loaded. */
+    public NameStore(Namespace namespace, Parts parts, Executors executors) {
+        this.namespace = namespace;
+        rows = namespace.table().open(parts);
+        view = rows.view(executors, MAX_ROWS);
+    }
+
+    /** Loads the table in the background. {@code onChange} gets the changes, also after the first load, and must not block. */
+    public void start(Consumer<List<Change>> onChange) {
+        view.start(keys -> onChange.accept(keys.stream()
+                .map(NameStore::nameOf)
+                .distinct()
+                .map(this::derive)
+                .toList()));
+    }
+
+    /** The set of names that it holds. */
+    public Namespace namespace() {
+        return namespace;
+    }
+
+    /** How many names have records. */
+    public int nameCount() {
+        return histories.size();
+    }
+
+    /** How many records there are. */
+    public int rowCount() {
+        return view.rows().size();
+    }
+
+    /** Whether this peer can write rows now. Never blocks. */
+    public boolean isWritable() {
+        return rows.unwritable().isEmpty();
+    }
+
+    /** The name in the key of a record. */
+    public static String nameOf(String recordKey) {
+        return recordKey.split(" ", 2)[0];
+    }
+
+    /** The history of a name, which is empty if the name is unknown. */
+    public VersionHistory get(String name) {
+        VersionHistory known = histories.get(name);
+        return known == null ? new VersionHistory(name, List.of()) : known;
+    }
+
+    /** All histories, sorted by name. */
+    public List<VersionHistory> all() {
+        return List.copyOf(histories.values());
+    }
+
+    /** The histories whose versions can count against a user's quota. */
+    public List<VersionHistory> ofUser(String user) {
+        String prefix = namespace.prefixOf(user);
+        return List.copyOf(
+                histories.subMap(prefix, prefix + Character.MAX_VALUE).values());
+    }
+
+    /** The histories that have a version or an attempt with a CID, sorted by name. Never blocks. */
+    public List<VersionHistory> withCid(Cid cid) {
+        List<String> names = namesByCid.get(cid);
+        return names == null ? List.of() : names.stream().map(this::get).toList();
+    }
+
+    /** Like {@link #get}, but with the records of other peers whose notifications are still queued. */
+    public VersionHistory read(String name) {
+        view.reload(name + " ");
+        return get(name);
+    }
+
+    /** Like {@link #ofUser}, but with the records of other peers whose notifications are still queued. */
+    public List<VersionHistory> readOfUser(String user) {
+        view.reload(namespace.prefixOf(user));
+        return ofUser(user);
+    }
+
+    /** Like {@link #all}, but with the records of other peers whose notifications are still queued. Reads the whole table. */
+    public List<VersionHistory> readAll() {
+        rows.storage().get();
+        reload();
+        return all();
+    }
+
+    /** Reads the whole table again, unless the records are absent. */
+    public void reload() {
+        view.reload();
+    }
+
+    /** Applies the changes that this peer has been notified of, unless the records are absent. */
+    public void refresh() {
+        view.refresh();
+    }
+
+    /** Decodes a record, or throws {@link IllegalArgumentException}. */
+    public static NameRow decode(String key, byte[] value) {
+        String[] parts = key.split(" ", -1);
+        if (parts.length != 3 || !(DagCbor.decode(value) instanceof Map<?, ?> row)) {
+            throw new IllegalArgumentException("it has an unknown form");
+        }
+        if (key.endsWith(END_SUFFIX)) {
+            return VersionEnd.read(parts[1], row);
+        }
+        return switch (parts[1]) {
+            case VERSION -> NameVersion.read(parts[2], row);
+            case ATTEMPT -> PublishAttempt.read(parts[2], row);
+            case KEY -> NameKey.read(parts[2], row);
+            case HEAD -> NameHead.read(row);
+            case STATUS -> new NameRow.FollowFailure(RowFields.text(row, "failure"));
+            default -> throw new IllegalArgumentException("it has an unknown kind");
+        };
+    }
+
+    /** The index gains its entries before the history is visible and loses them afterwards, so that a reader misses no owner. */
+    private Change derive(String name) {
+        VersionHistory before = get(name);
+        // The exclamation mark follows the blank in ASCII.
+        VersionHistory after = new VersionHistory(
+                name, view.rows().subMap(name + " ", name + "!").values());
+        List<Cid> earlier = before.cids();
+        List<Cid> present = after.cids();
+        present.stream().filter(cid -> !earlier.contains(cid)).forEach(cid -> index(cid, name, true));
+        if (after.isEmpty()) {
+            histories.remove(name);
+        } else {
+            histories.put(name, after);
+        }
+        earlier.stream().filter(cid -> !present.contains(cid)).forEach(cid -> index(cid, name, false));
+        return new Change(before, after);
+    }
+
+    private void index(Cid cid, String name, boolean hasRecord) {
+        List<String> names = new ArrayList<>(namesByCid.getOrDefault(cid, List.of()));
+        if (hasRecord) {
+            names.add(-Collections.binarySearch(names, name) - 1, name);
+        } else {
+            names.remove(name);
+        }
+        if (names.isEmpty()) {
+            namesByCid.remove(cid);
+        } else {
+            namesByCid.put(cid, List.copyOf(names));
+        }
+    }
+
+    /** Records an end, also of a name that has no other record here. */
+    public void put(String name, VersionEnd end) {
+        rows.put(name + " " + end.id() + END_SUFFIX, end);
+    }
+
+    /** Writes a version. */
+    public void put(String name, NameVersion version) {
+        put(name, VERSION, version.id(), version);
+    }
+
+    /** Writes an attempt. */
+    public void put(String name, PublishAttempt attempt) {
+        put(name, ATTEMPT, attempt.id(), attempt);
+    }
+
+    /** Writes a key. */
+    public void put(String name, NameKey key) {
+        put(name, KEY, key.text(), key);
+    }
+
+    /** Writes the head of a name. */
+    public void put(String name, NameHead head) {
+        put(name, HEAD, SINGLE, head);
+    }
+
+    /** A head as {@link #put(String, NameHead)} stores it. */
+    public ClusterRecord record(String name, NameHead head) {
+        return new ClusterRecord(namespace.table().name(), key(name, HEAD, SINGLE), DagCbor.encode(head.row()));
+    }
+
+    private static String key(String name, String kind, String id) {
+        return name + " " + kind + " " + id;
+    }
+
+    /** Records why a follow is not up to date; the empty text says that it is. */
+    public void putFailure(String name, String failure) {
+        if (failure.isEmpty()) {
+            delete(name, STATUS, SINGLE);
+        } else {
+            put(name, STATUS, SINGLE, new NameRow.FollowFailure(failure));
+        }
+    }
+
+    /** Deletes the record of a version. */
+    public void delete(String name, NameVersion version) {
+        delete(name, VERSION, version.id());
+    }
+
+    /** Deletes the record of an attempt. */
+    public void delete(String name, PublishAttempt attempt) {
+        delete(name, ATTEMPT, attempt.id());
+    }
+
+    /** Deletes the record of a key. */
+    public void delete(String name, NameKey key) {
+        delete(name, KEY, key.text());
+    }
+
+    /** Deletes the record of an end. */
+    public void delete(String name, VersionEnd end) {
+        rows.delete(name + " " + end.id() + END_SUFFIX);
+    }
+
+    /** Deletes the head of a name. */
+    public void deleteHead(String name) {
+        delete(name, HEAD, SINGLE);
+    }
+
+    private void put(String name, String kind, String id, NameRow row) {
+        if (!histories.containsKey(name)) {
+            namespace.checkCapacity(this);
+        }
+        rows.put(key(name, kind, id), row);
+    }
+
+    private void delete(String name, String kind, String id) {
+        rows.delete(key(name, kind, id));
+    }
+}

@@ -1,0 +1,91 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.common.store;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.spi.PinOptions;
+
+/**
+ * How the versions of a name are kept.
+ *
+ * @param keep how many different CIDs stay pinned, including the live one
+ * @param ttl how long resolvers may cache the name; unused for a follow
+ * @param terms what a version asks of its pin: the replication, in which 0 is the cluster's default, and the metadata with the placement
+ *     rules. The version of a named pin also has its name, expiry and origins here
+ */
+public record VersionPolicy(int keep, Duration ttl, PinOptions terms) {
+    /** The most versions that can stay pinned. */
+    public static final int MAX_KEEP = 50;
+
+    /** Checks the number of versions. */
+    public VersionPolicy {
+        if (keep < 1 || keep > MAX_KEEP) {
+            throw new IllegalArgumentException("keep is " + keep + "; it must be from 1 to " + MAX_KEEP);
+        }
+    }
+
+    /** The policy of a site or a follow. */
+    public VersionPolicy(int keep, Duration ttl, int replicationMin, int replicationMax, Map<String, String> metadata) {
+        this(
+                keep,
+                ttl,
+                PinOptions.builder()
+                        .replication(replicationMin, replicationMax)
+                        .metadata(metadata)
+                        .build());
+    }
+
+    /** The options that it gives to the pin of a version. */
+    public PinOptions.Builder pinOptions() {
+        return terms.toBuilder();
+    }
+
+    static VersionPolicy read(Map<?, ?> row) {
+        PinOptions terms = PinOptions.builder()
+                .replication((int) RowFields.number(row, "rmin"), (int) RowFields.number(row, "rmax"))
+                .metadata(RowFields.map(row, "metadata", RowFields::text))
+                .name(RowFields.textOrEmpty(row, "name"))
+                .expireAt(row.containsKey("expiry") ? RowFields.time(row, "expiry") : null)
+                .origins(RowFields.texts(row, "origins").stream()
+                        .map(Multiaddr::parse)
+                        .toList())
+                .build();
+        return new VersionPolicy(
+                (int) RowFields.number(row, "keep"), Duration.ofMillis(RowFields.number(row, "ttl")), terms);
+    }
+
+    /** A new row with this policy, to which the caller adds its own fields. */
+    Map<String, Object> newRow() {
+        Map<String, Object> row = new HashMap<>(Map.of("keep", (long) keep, "ttl", ttl.toMillis()));
+        row.putAll(Map.of("rmin", (long) terms.replicationMin(), "rmax", (long) terms.replicationMax()));
+        if (!terms.metadata().isEmpty()) {
+            row.put("metadata", terms.metadata());
+        }
+        if (!terms.name().isEmpty()) {
+            row.put("name", terms.name());
+        }
+        Instant expiry = terms.expireAt();
+        if (expiry != null) {
+            row.put("expiry", expiry.toEpochMilli());
+        }
+        if (!terms.origins().isEmpty()) {
+            row.put("origins", terms.origins().stream().map(Multiaddr::toString).toList());
+        }
+        return row;
+    }
+}

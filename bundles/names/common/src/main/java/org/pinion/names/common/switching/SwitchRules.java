@@ -1,0 +1,44 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.common.switching;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.stored.StorageStatus;
+
+/** What a namespace adds to one {@link VersionSwitch}. Called on the switch's thread; may block. */
+public interface SwitchRules {
+    /**
+     * Whether the name may switch as far as these rules are concerned. It is asked after every look at the copies.
+     *
+     * @throws ClusterException to give the attempt up
+     */
+    boolean allows(StorageStatus copies, Duration timeLeft, BooleanSupplier isCancelled);
+
+    /** The quota that the new version has to fit into; empty if none applies. */
+    Optional<VersionQuota.Budget> budget(VersionHistory history);
+
+    /**
+     * Writes the version, which switches the name.
+     *
+     * @throws HttpStatusException only before anything is written, to give the attempt up
+     */
+    NameVersion commit(PublishAttempt attempt);
+}
