@@ -100,6 +100,7 @@
     <module>bundles/api/content</module>
     <module>bundles/names/resolver</module>
     <module>bundles/names/common</module>
+    <module>bundles/names/pins</module>
     <module>bundles/names/publisher</module>
     <module>bundles/denylist</module>
     <module>bundles/api/acme</module>

@@ -398,6 +398,13 @@
     <feature>pinion-cluster</feature>
     <bundle start-level="50">mvn:org.pinion/org.pinion.names.common/${project.version}</bundle>
   </feature>
+  <feature name="pinion-names-pins" description="The versions that add --replace keeps under the name of a pin" version="${project.version}">
+    <details>Also uses, if installed: pinion-access-requests, pinion-maintenance-placement</details>
+    <feature>pinion-adder</feature>
+    <feature>pinion-events</feature>
+    <feature>pinion-names-common</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.names.pins/${project.version}</bundle>
+  </feature>
   <feature name="pinion-names-publisher" description="The names that the cluster publishes and follows" version="${project.version}">
     <details>Also uses, if installed: pinion-access-users, pinion-api-gateway, pinion-maintenance-placement</details>
     <feature>pinion-cluster</feature>
@@ -575,6 +582,7 @@
     <feature>pinion-informer-tags</feature>
     <feature>pinion-allocator-balanced</feature>
     <feature>pinion-adder</feature>
+    <feature>pinion-names-pins</feature>
     <feature>pinion-cluster</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-api-restapi</feature>
@@ -608,6 +616,7 @@
     <feature>pinion-informer-tags</feature>
     <feature>pinion-allocator-balanced</feature>
     <feature>pinion-adder</feature>
+    <feature>pinion-names-pins</feature>
     <feature>pinion-cluster</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-api-restapi</feature>

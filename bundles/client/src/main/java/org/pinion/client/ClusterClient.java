@@ -95,6 +95,11 @@ public final class ClusterClient extends ClusterTopics
         return new StorageCalls(this);
     }
 
+    /** Replaces the content of named pins, and manages their versions. */
+    public VersionCalls versions() {
+        return new VersionCalls(http);
+    }
+
     /** The calls that replace, merge or edit the options of existing pins. They use this client's connections. */
     public PinEditCalls pinEdits() {
         return new PinEditCalls(http);

@@ -227,6 +227,24 @@ public final class RecordWriter {
     /** The same, with the former values of the options that the add has replaced. */
     public void added(JsonGenerator out, AddOutput.Added entry, boolean alreadyPinned, Map<String, String> replaced)
             throws IOException {
+        startAdded(out, entry);
+        if (alreadyPinned) {
+            out.writeBooleanField("already_pinned", true);
+        }
+        PinJsonWriter.replacedField(out, replaced);
+        out.writeEndObject();
+    }
+
+    /** The same, for a root that has become a version of its name, such as {@code v2}. */
+    public void addedVersion(JsonGenerator out, AddOutput.Added root, String version, String message)
+            throws IOException {
+        startAdded(out, root);
+        optional(out, "version", version);
+        optional(out, "message", message);
+        out.writeEndObject();
+    }
+
+    private void startAdded(JsonGenerator out, AddOutput.Added entry) throws IOException {
         out.writeStartObject();
         out.writeStringField("name", GoJson.wellFormed(entry.name()));
         out.writeFieldName("cid");
@@ -237,11 +255,6 @@ public final class RecordWriter {
             out.writeFieldName("allocations");
             values.peers(out, entry.allocations(), false);
         }
-        if (alreadyPinned) {
-            out.writeBooleanField("already_pinned", true);
-        }
-        PinJsonWriter.replacedField(out, replaced);
-        out.writeEndObject();
     }
 
     private static void strings(JsonGenerator out, String key, List<?> texts, boolean nullIfEmpty) throws IOException {

@@ -16,6 +16,7 @@ package org.pinion.state;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -71,6 +72,7 @@ public final class PinStateComponent
     private final Parts parts;
     private final Part<Datastore> store;
     private final Part<PinSizes> sizes;
+    private final AliasSearch aliases;
     private volatile @Nullable Opened opened;
     private @Nullable Job indexing;
     private long grouped;
@@ -84,6 +86,7 @@ public final class PinStateComponent
         parts = new Parts(context);
         store = parts.of(Datastore.class);
         sizes = parts.of(PinSizes.class);
+        aliases = new AliasSearch(parts);
         store.listen(() -> opened = null);
     }
 
@@ -186,17 +189,23 @@ public final class PinStateComponent
 
     @Override
     public Cursor<Pin> named(String name) {
-        return stored().named(name);
+        return withAliases(PinQuery.ALL.withName(name), null, () -> stored().named(name));
     }
 
     @Override
     public Cursor<Pin> find(PinQuery query, @Nullable Cid after) {
-        return stored().find(query, after);
+        return withAliases(query, after, () -> stored().find(query, after));
+    }
+
+    private Cursor<Pin> withAliases(PinQuery query, @Nullable Cid after, Supplier<Cursor<Pin>> byOwnName) {
+        SortedPins.Request request = new SortedPins.Request(query, SearchText.ANY, PinOrder.BY_CID, FIRST_SORTED_BATCH);
+        return aliases.search(stored(), request, after == null ? null : new PinOrder.Position(after, 0, ""), byOwnName);
     }
 
     @Override
     public Cursor<Pin> search(PinQuery query, SearchText text, PinOrder order, PinOrder.@Nullable Position after) {
-        return stored().search(new SortedPins.Request(query, text, order, FIRST_SORTED_BATCH), after, sizes::get);
+        SortedPins.Request request = new SortedPins.Request(query, text, order, FIRST_SORTED_BATCH);
+        return aliases.search(stored(), request, after, () -> stored().search(request, after, sizes::get));
     }
 
     @Override

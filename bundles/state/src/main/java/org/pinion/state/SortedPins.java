@@ -15,6 +15,7 @@ package org.pinion.state;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
@@ -160,18 +161,36 @@ final class SortedPins implements Cursor<Pin> {
         return pin != null && request.query().matches(pin);
     }
 
+    /** Compares places in a list that has an order. */
+    static Comparator<PinOrder.Position> comparator(PinOrder order) {
+        return order.key() == PinOrder.Key.CID
+                ? Comparator.comparing(PinOrder.Position::cid)
+                : Comparator.comparing(
+                        place -> key(
+                                order, place.number(), place.name(), place.cid().bytes()),
+                        (a, b) -> compare(order, a, b));
+    }
+
     private SortKey key(long number, String name, byte[] cid) {
-        return request.order().key() == PinOrder.Key.NAME
+        return key(request.order(), number, name, cid);
+    }
+
+    private static SortKey key(PinOrder order, long number, String name, byte[] cid) {
+        return order.key() == PinOrder.Key.NAME
                 ? new SortKey(0, SearchText.fold(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS))), cid)
                 : new SortKey(number, "", cid);
     }
 
     private int compare(SortKey a, SortKey b) {
+        return compare(request.order(), a, b);
+    }
+
+    private static int compare(PinOrder order, SortKey a, SortKey b) {
         int byValue = a.number == b.number ? a.name.compareTo(b.name) : Long.compare(a.number, b.number);
         if (byValue == 0) {
             return Arrays.compareUnsigned(a.cid, b.cid);
         }
-        return request.order().reverse() ? -Integer.signum(byValue) : byValue;
+        return order.reverse() ? -Integer.signum(byValue) : byValue;
     }
 
     @Override

@@ -40,6 +40,7 @@ import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.MemberAgreement;
+import org.pinion.toolkit.internal.OperatorPins;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,6 +134,16 @@ final class OwnerReconciler {
     /** As {@link #adjust(Cid)}, but may write inline. */
     CompletionStage<Boolean> adjust(Cid cid, InlinePermit permit) {
         return pins.change(cid, ownership -> adjust(ownership, permit).thenApply(pin -> true));
+    }
+
+    /** See {@link OperatorPins#release}. */
+    CompletionStage<Boolean> releaseOperator(Cid cid, String name) {
+        return pins.change(cid, ownership -> {
+            Pin own = ownership.operators();
+            return own == null || !own.options().name().equals(name)
+                    ? CompletableFuture.completedFuture(false)
+                    : adjust(ownership.withOperators(null), InlinePermit.NONE).thenApply(pin -> true);
+        });
     }
 
     private CompletionStage<?> adjust(Ownership read, InlinePermit permit) {

@@ -39,10 +39,11 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.OperatorPins;
 import org.pinion.toolkit.internal.OwnerLookup;
 
 /** Implements {@link PinOwners}. */
-final class OwnerService implements PinOwners, OwnerLookup {
+final class OwnerService implements PinOwners, OwnerLookup, OperatorPins {
     private final Executors executors;
     private final Part<PinSizes> sizes;
     private final Part<ClusterConfig> config;
@@ -211,5 +212,10 @@ final class OwnerService implements PinOwners, OwnerLookup {
                 ownership.operators() != null,
                 ownership.owners(),
                 List.copyOf(ownership.unknown().keySet()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> release(Cid cid, String name) {
+        return reconciler.releaseOperator(cid, name);
     }
 }

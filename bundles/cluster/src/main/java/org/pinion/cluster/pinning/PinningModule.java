@@ -29,6 +29,7 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.OperatorPins;
 import org.pinion.toolkit.internal.OwnerLookup;
 
 /** Assembles this package: the {@link Pinset} service and the jobs that maintain the pin set. */
@@ -79,6 +80,7 @@ public final class PinningModule {
         services.add(PinsetListener.class, reviews);
         services.add(PinOwners.class, owners);
         parts.provide(OwnerLookup.class, owners);
+        parts.provide(OperatorPins.class, owners);
         services.add(RequestedPinStore.class, new RequestedPinsAdapter(pinset, pins, owners), RequestedPins.class);
         services.add(EndpointProvider.class, new OwnerEndpoints(pinset, pins));
     }

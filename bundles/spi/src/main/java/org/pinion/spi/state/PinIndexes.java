@@ -20,7 +20,10 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 
-/** Finds pins by something else than their CID without reading the others. May block on the disk. Any thread. */
+/**
+ * Finds pins by something else than their CID without reading the others. A pin that is a kept version of a name is found by that name
+ * too, and is then returned under it. May block on the disk. Any thread.
+ */
 @ConsumerType
 public interface PinIndexes {
     /** Pins whose time ends before {@code when}, the longest ended first, as they are now. */

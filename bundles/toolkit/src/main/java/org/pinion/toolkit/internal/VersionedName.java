@@ -13,15 +13,36 @@
  */
 package org.pinion.toolkit.internal;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 
-/** Finds the published or followed name of which a pin is a version. */
+/** Finds the names of which a pin is a version. */
 public final class VersionedName {
+    /** The kind of owner for the versions of {@link PinNames}. */
+    public static final String PIN_VERSION = "version";
+
+    private static final int DIGEST_BYTES = 12;
+
     private VersionedName() {}
 
-    /** The name, or one of them if several names keep the pin; empty if it is no version. */
+    /** Stands for a user or for the name of a pin in record keys and in owners' IDs, which are short and which followers can read. */
+    public static String digest(String text) {
+        return HexFormat.of()
+                .formatHex(
+                        Multihash.sha256(text.getBytes(StandardCharsets.UTF_8)).digest(), 0, DIGEST_BYTES);
+    }
+
+    /** Whether a pin lists a version, or an attempt to make one, of anybody's pin name. */
+    public static boolean isVersionOf(Pin pin, String pinName) {
+        return OwnerMarks.of(pin).listed().stream()
+                .anyMatch(owner -> owner.kind().equals(PIN_VERSION) && of(owner).endsWith(digest(pinName)));
+    }
+
+    /** The published or followed name, or one of them if several keep the pin; empty if it is no version. */
     public static String of(Pin pin) {
         if (!OwnerMarks.isMarked(pin)) {
             return "";

@@ -68,6 +68,7 @@ class CommandConventionTest {
             Map.entry("state", "compact"),
             Map.entry("trash", "restore empty"),
             Map.entry("usage", "total by"),
+            Map.entry("versions", "rollback"),
             Map.entry("webhooks", "test enable deliveries"));
 
     /** The peer renders these tables, because notes about the whole list follow them. */

@@ -21,5 +21,6 @@ public enum Feature {
     REBALANCE,
     REQUESTS,
     NAMES,
+    PIN_NAMES,
     POLICY
 }

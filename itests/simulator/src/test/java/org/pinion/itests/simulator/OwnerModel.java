@@ -222,6 +222,22 @@ final class OwnerModel {
         return command;
     }
 
+    /** A running command may turn an owner's claims on some content into versions, which ends them. */
+    void mayTakeOver(Command command, String owner, List<Cid> cids) {
+        if (!cids.isEmpty()) {
+            command.ends = command.ends.or(owner::equals);
+        }
+        for (Cid cid : cids) {
+            release(cid, owner::equals);
+            subjects.get(cid).named = true;
+            Runnable earlier = command.ifDoubtful;
+            command.ifDoubtful = () -> {
+                earlier.run();
+                subjects.get(cid).mayLackRecord = true;
+            };
+        }
+    }
+
     void release(Cid cid, Predicate<String> owners) {
         subjects.get(cid).must.removeIf(owners);
         subjects.get(cid).stored.keySet().removeIf(owners);
@@ -364,7 +380,9 @@ final class OwnerModel {
             demand(
                     published.contains(cid)
                             || subject.mayLackRecord
-                            || subject.may.keySet().stream().anyMatch(owner -> !owner.equals(RandomRun.NAME)),
+                            || subject.may.keySet().stream()
+                                    .anyMatch(
+                                            owner -> !owner.equals(RandomRun.NAME) && !RandomVersions.isVersion(owner)),
                     cid,
                     "has no owner, but is pinned: " + pin);
             demand(!pin.isExpired(cluster.now()), cid, "has expired, but is pinned");

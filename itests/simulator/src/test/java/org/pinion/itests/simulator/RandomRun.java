@@ -55,7 +55,7 @@ import org.pinion.spi.placement.ReplicaController;
 final class RandomRun {
     static final String NAME = "name";
 
-    private static final String OPERATOR = "operator";
+    static final String OPERATOR = "operator";
 
     /** Stands for whichever owners a restore has brought back. */
     static final String RESTORED = "restored";
@@ -89,6 +89,7 @@ final class RandomRun {
     private final RandomMembership membership;
     private final RandomWaits waits;
     private final RandomPolicy policy;
+    private final RandomVersions versions;
     private final RandomDisks disks;
     private final RandomRevocations revocations;
     private final ClusterInvariants invariants;
@@ -115,6 +116,7 @@ final class RandomRun {
         revocations = new RandomRevocations(cluster, membership, this::log);
         invariants = new ClusterInvariants(cluster, CIDS);
         waits = new RandomWaits(cluster, this::log);
+        versions = new RandomVersions(cluster, model, CIDS);
         policy = new RandomPolicy(cluster, this::log);
         inAMonth = cluster.in(MONTH);
     }
@@ -159,6 +161,7 @@ final class RandomRun {
         Stream.<Consumer<SimulatedPeer>>of(
                         this::operatorUnpins,
                         this::publish,
+                        this::replace,
                         this::restore,
                         this::maintain,
                         policy::change,
@@ -240,6 +243,7 @@ final class RandomRun {
                 invariants.checkHealed();
                 checkUsersLists();
                 membership.checkHealed();
+                versions.checkHealed();
                 policy.checkHealed();
                 revocations.checkHealed();
                 return;
@@ -268,7 +272,9 @@ final class RandomRun {
 
     private Set<Cid> published() {
         PinClaims claims = cluster.members().get(0).get(PinClaims.class);
-        return CIDS.stream().filter(one -> claims.claim(one).isPresent()).collect(Collectors.toSet());
+        return CIDS.stream()
+                .filter(one -> claims.claim(one).isPresent() || versions.kept().contains(one))
+                .collect(Collectors.toSet());
     }
 
     private void checkUsersLists() {
@@ -359,7 +365,7 @@ final class RandomRun {
         start(
                 peer,
                 "operator renames " + number(cid),
-                model.end(List.of(cid), none -> false, none -> false),
+                versions.rename(cid),
                 () -> await(peer.get(PinMerger.class).edit(renamed, PinMerge.KEEP)));
     }
 
@@ -422,7 +428,8 @@ final class RandomRun {
     private void userEnds(SimulatedPeer peer) {
         String user = oneOf(USERS);
         Cid target = cid;
-        Predicate<String> possibly = Set.of(user, RESTORED)::contains;
+        Predicate<String> possibly =
+                owner -> owner.equals(user) || owner.equals(RESTORED) || RandomVersions.isVersionOf(owner, user);
         if (random.nextInt(8) == 0) {
             start(
                     peer,
@@ -515,6 +522,11 @@ final class RandomRun {
                 "publish " + number(cid) + " (" + copies + " copies)",
                 model.replace(NAME, cid, new OwnerModel.Promise(copies, true, Instant.MAX), ended),
                 () -> peer.operator().lines("NamePublish", parameters));
+    }
+
+    private void replace(SimulatedPeer peer) {
+        RandomVersions.Step step = versions.replace(peer, cid);
+        start(peer, step.text(), step.command(), step.call());
     }
 
     private void restore(SimulatedPeer peer) {

@@ -35,11 +35,14 @@ import org.pinion.api.restapi.ListLines;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.Documents;
+import org.pinion.json.model.names.PublishProgress;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.cluster.PeerRemoval;
@@ -54,6 +57,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinText;
+import org.pinion.toolkit.internal.VersionedAdder;
 
 /** One caller's commands at one peer, below HTTP. Each returns when it is acknowledged. */
 public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) {
@@ -107,6 +111,22 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** As {@code add --replace} up to the end of the upload. The name switches while the cursor is read. */
+    public Cursor<PublishProgress> beginReplace(AddSource files, PinOptions options, VersionedAdder.Options how) {
+        try {
+            return peer.get(VersionedAdder.class).add(caller, files, SimulatedUpload.params(options), how, line -> {});
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** As {@code add --replace --keep}; returns the last report. */
+    public PublishProgress replace(Pin pin, int keep) {
+        List<PublishProgress> reports = drain(beginReplace(
+                new SimulatedUpload(pin, false), pin.options(), new VersionedAdder.Options(keep, false, "20s", null)));
+        return reports.get(reports.size() - 1);
     }
 
     /** As {@code peers rm}; returns the last report. */

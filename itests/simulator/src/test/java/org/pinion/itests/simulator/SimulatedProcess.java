@@ -72,6 +72,7 @@ import org.pinion.maintenance.repair.RepairComponent;
 import org.pinion.maintenance.sizes.SizesComponent;
 import org.pinion.maintenance.trash.TrashComponent;
 import org.pinion.monitor.pubsubmon.PubsubMonitor;
+import org.pinion.names.pins.PinNamesComponent;
 import org.pinion.names.publisher.NamesComponent;
 import org.pinion.pintracker.stateless.StatelessTracker;
 import org.pinion.policy.PolicyComponent;
@@ -203,7 +204,8 @@ public final class SimulatedProcess {
         track(StatusListener.class, tracker::addListener, tracker::removeListener);
         services.put(
                 TargetedAdder.class,
-                target -> (source, params, output) -> ((SimulatedUpload) source).addTo(target, peer));
+                target -> (source, params, output) ->
+                        SimulatedUpload.of(source, params).addTo(target, peer));
         var unused = new GuardsComponent(context, new TestFolder(peer.folder()), executors);
         startCluster();
         var unusedKeyring = new SealingComponent(context, secrets, new TestFolder(peer.folder()), executors);
@@ -294,6 +296,7 @@ public final class SimulatedProcess {
             case REBALANCE -> new RebalanceComponent(context, section("maintenance.rebalance"), executors);
             case POLICY -> new PolicyComponent(context, executors);
             case REQUESTS -> new RequestsComponent(context, executors);
+            case PIN_NAMES -> new PinNamesComponent(context, secrets, executors);
             case NAMES -> new NamesComponent(context, section("names.publisher"), secrets, events, executors);
         };
         components.put(feature, component);

@@ -13,10 +13,15 @@
  */
 package org.pinion.itests.simulator;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.cluster.Pinset;
@@ -32,6 +37,33 @@ public record SimulatedUpload(Pin pin, boolean isCar, Runnable meanwhile) implem
 
     public SimulatedUpload(Pin pin, boolean isCar) {
         this(pin, isCar, () -> {});
+    }
+
+    /** The upload itself, or the one that its {@link #next entry} names if a caller has wrapped it. */
+    static SimulatedUpload of(AddSource source, AddParams params) throws IOException {
+        return source instanceof SimulatedUpload upload
+                ? upload
+                : new SimulatedUpload(Pin.of(Cid.parse(source.next().path()), params.pin()), false);
+    }
+
+    /** The parameters of an add with some options for its pin. */
+    public static AddParams params(PinOptions options) {
+        return new AddParams(
+                options,
+                "unixfs",
+                "",
+                "size-262144",
+                false,
+                0,
+                "sha2-256",
+                false,
+                false,
+                false,
+                false,
+                false,
+                false,
+                false,
+                0);
     }
 
     Cid addTo(AddTarget target, SimulatedPeer peer) {
@@ -52,6 +84,6 @@ public record SimulatedUpload(Pin pin, boolean isCar, Runnable meanwhile) implem
 
     @Override
     public Entry next() {
-        return null;
+        return new Entry(pin.cid().toString(), Kind.FILE, new ByteArrayInputStream(new byte[1]), Optional.empty());
     }
 }

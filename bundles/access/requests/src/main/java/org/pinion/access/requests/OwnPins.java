@@ -19,11 +19,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.SortedMerge;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -36,7 +39,7 @@ import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.SearchText;
 
-/** Reads, searches and sorts one user's pins. Several requests for a CID appear as one pin. Blocks. */
+/** Reads, searches and sorts one user's pins. Several requests and versions for a CID appear as one pin. Blocks. */
 final class OwnPins implements PinFinder, PinIndexes {
     /** A sorted list selects this many pins in each pass over the user's requests. */
     private static final int SORTED_AT_ONCE = 2_000;
@@ -71,7 +74,41 @@ final class OwnPins implements PinFinder, PinIndexes {
 
     @Nullable
     Request request(Cid cid) {
-        return shown(services.records().of(cid, caller.user()));
+        return shown(claims(cid));
+    }
+
+    private List<Request> claims(Cid cid) {
+        return Stream.concat(
+                        services.records().of(cid, caller.user()).stream(),
+                        services.versions().of(cid, caller.user()).stream())
+                .toList();
+    }
+
+    /** A pin is also found by the names of its versions, and is then shown as that version. Null if none of them is wanted. */
+    private @Nullable Request shownIf(List<Request> claims, Predicate<Pin> wanted) {
+        Request ofRequests = shown(claims.stream()
+                .filter(claim -> claim.kind() != Request.Kind.VERSION)
+                .toList());
+        return shown(claims.stream()
+                .filter(claim -> claim.kind() == Request.Kind.VERSION || claim.equals(ofRequests))
+                .filter(claim -> wanted.test(ownForm(claim)))
+                .toList());
+    }
+
+    /** The claim that a search looks at. */
+    private Request searched(List<Request> claims, Predicate<Pin> wanted) {
+        return claims.size() == 1 ? claims.get(0) : Objects.requireNonNullElse(shownIf(claims, wanted), shown(claims));
+    }
+
+    /** Merges the user's versions into requests that have the same order. A version never compares as equal to a request, so both are returned. */
+    private Cursor<Request> withVersions(
+            Cursor<Request> requests, Comparator<Request> order, Predicate<Request> inRange) {
+        return new SortedMerge<>(order.thenComparing(request -> request.kind() == Request.Kind.VERSION))
+                .add(() -> requests)
+                .add(() -> Cursor.of(services.versions().of(caller.user()).stream()
+                        .filter(inRange)
+                        .sorted(order)
+                        .toList()));
     }
 
     Optional<Pin> get(Cid cid) {
@@ -84,8 +121,15 @@ final class OwnPins implements PinFinder, PinIndexes {
 
     /** One request for each CID, in the order of the CIDs. */
     Cursor<Request> requests(@Nullable Cid after) {
+        return requests(after, any -> true);
+    }
+
+    private Cursor<Request> requests(@Nullable Cid after, Predicate<Pin> wanted) {
         services.indexer().refresh();
-        Cursor<Request> all = services.rows().byCid(caller.user(), after);
+        Cursor<Request> all = withVersions(
+                services.rows().byCid(caller.user(), after),
+                Comparator.comparing(Request::cid),
+                version -> after == null || version.cid().compareTo(after) > 0);
         return new Cursor<>() {
             private @Nullable Request ahead;
             private boolean started;
@@ -103,7 +147,7 @@ final class OwnPins implements PinFinder, PinIndexes {
                     sameCid.add(request);
                 }
                 ahead = request;
-                return shown(sameCid);
+                return sameCid.isEmpty() ? null : searched(sameCid, wanted);
             }
 
             @Override
@@ -127,9 +171,11 @@ final class OwnPins implements PinFinder, PinIndexes {
 
     @Override
     public Cursor<Pin> find(PinQuery query, @Nullable Cid after) {
-        return caller.seesAllPins()
-                ? sources.indexes().get().find(query, after)
-                : requests(after).map(this::ownForm).filter(query::matches);
+        return caller.seesAllPins() ? sources.indexes().get().find(query, after) : matching(query::matches, after);
+    }
+
+    private Cursor<Pin> matching(Predicate<Pin> wanted, @Nullable Cid after) {
+        return requests(after, wanted).map(this::ownForm).filter(wanted);
     }
 
     @Override
@@ -138,10 +184,10 @@ final class OwnPins implements PinFinder, PinIndexes {
             return sources.finder().get().search(query, text, order, after);
         }
         SearchText.Matcher matcher = text.matcher();
-        if (order.key() == PinOrder.Key.CID) {
-            return find(query, after == null ? null : after.cid()).filter(matcher::matches);
-        }
-        return new Sorted(pin -> matcher.matches(pin) && query.matches(pin), order, after);
+        Predicate<Pin> wanted = pin -> matcher.matches(pin) && query.matches(pin);
+        return order.key() == PinOrder.Key.CID
+                ? matching(wanted, after == null ? null : after.cid())
+                : new Sorted(wanted, order, after);
     }
 
     /** Selects each batch with a bounded heap, so that memory does not depend on the number of pins. */
@@ -182,7 +228,7 @@ final class OwnPins implements PinFinder, PinIndexes {
         private void select() {
             int limit = newestFirst ? NEWEST_AT_ONCE : SORTED_AT_ONCE;
             PinOrder.Position from = last;
-            try (Cursor<Request> all = newestFirst ? newest(from) : requests(null)) {
+            try (Cursor<Request> all = newestFirst ? newest(from) : requests(null, wanted)) {
                 for (Request request = all.next(); request != null; request = all.next()) {
                     PinOrder.Position position = position(request);
                     boolean isBehindBatch = batch.size() == limit && comparator.compare(position, batch.lastKey()) > 0;
@@ -210,14 +256,17 @@ final class OwnPins implements PinFinder, PinIndexes {
         }
 
         private boolean isShown(Request request) {
-            Request shown = request(request.cid());
+            Request shown = shownIf(claims(request.cid()), wanted);
             return shown != null && shown.version() == request.version();
         }
 
         private Cursor<Request> newest(PinOrder.@Nullable Position from) {
             services.indexer().refresh();
             long before = from == null ? Long.MAX_VALUE : TimeUnit.SECONDS.toNanos(Math.max(0, from.number()) + 1);
-            return services.rows().newestFirst(caller.user(), before);
+            return withVersions(
+                    services.rows().newestFirst(caller.user(), before),
+                    Comparator.comparingLong(Request::created).reversed(),
+                    version -> version.created() < before);
         }
 
         private PinOrder.Position position(Request request) {

@@ -302,6 +302,9 @@ final class QuotaEndpoints implements EndpointProvider {
         String user = call.text("user");
         services.indexer().refreshExactly();
         long ended = 0;
+        for (Request version : services.versions().of(user)) {
+            ended += services.versions().unpin(user, version.cid(), false).size();
+        }
         for (long before = Long.MAX_VALUE; ; ) {
             List<Request> page = services.rows().newestFirst(user, before).take(PAGE);
             if (page.isEmpty()) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.QuotaExceededException;
@@ -46,6 +47,7 @@ final class Quotas implements ByteQuotas {
     private final TableRows<Quota> limits;
     private final Part<VersionOwners> versions;
     private final Part<VersionReservations> reservations;
+    private final OwnVersions named;
     private final RequestRows rows;
     private final RequestIndexer indexer;
     private final SharedPins pins;
@@ -57,6 +59,7 @@ final class Quotas implements ByteQuotas {
         limits = TABLE.open(parts);
         versions = parts.of(VersionOwners.class);
         reservations = parts.of(VersionReservations.class);
+        named = new OwnVersions(parts);
         this.rows = rows;
         this.indexer = indexer;
         this.pins = pins;
@@ -84,6 +87,7 @@ final class Quotas implements ByteQuotas {
     SortedSet<String> users() {
         indexer.refresh();
         SortedSet<String> users = new TreeSet<>(keptVersions().keySet());
+        users.addAll(named.users());
         rows.users().forEach(users::add);
         limits.keys("").forEach(users::add);
         users.remove(EVERYBODY);
@@ -95,22 +99,29 @@ final class Quotas implements ByteQuotas {
         return withOtherBytes(user, rows.usage(user));
     }
 
-    /** Adds the bytes that count without being requests. */
+    /** Adds what counts without being a request. */
     Usage withOtherBytes(String user, Usage usage) {
-        return usage.plus(Usage.ofBytes(uploading.getOrDefault(user, 0L) + publishedBytes(user)));
+        return usage.plus(Usage.ofBytes(uploading.getOrDefault(user, 0L))).plus(ofVersions(user));
     }
 
-    /** The sizes of the kept versions of names that a user has published. */
-    long publishedBytes(String user) {
-        return keptVersions().getOrDefault(user, List.of()).stream()
+    /** The kept versions of a user's sites count with their bytes, and those of the user's pin names as pins too. */
+    Usage ofVersions(String user) {
+        List<Request> ofPins = named.of(user);
+        long bytes = Stream.concat(
+                        keptVersions().getOrDefault(user, List.of()).stream(),
+                        ofPins.stream().map(Request::cid))
                 .mapToLong(cid -> Math.max(0, pins.size(cid)))
                 .sum();
+        return new Usage(bytes, 0, ofPins.size(), 0);
     }
 
     /** What a user's publishes have reserved; 0 if the bytes are not limited. Ask for it before the usage. */
     long reservedBytes(String user, Quota quota) {
-        VersionReservations current = quota.bytes() == Quota.UNLIMITED ? null : reservations.now();
-        return current == null ? 0 : current.reservedBytes(user);
+        if (quota.bytes() == Quota.UNLIMITED) {
+            return 0;
+        }
+        VersionReservations current = reservations.now();
+        return (current == null ? 0 : current.reservedBytes(user)) + named.reservedBytes(user);
     }
 
     private Map<String, List<Cid>> keptVersions() {
@@ -175,6 +186,6 @@ final class Quotas implements ByteQuotas {
 
     /** The bytes of a user's requests and published versions, without uploads. */
     long storedBytes(String user) {
-        return rows.usage(user).allBytes() + publishedBytes(user);
+        return rows.usage(user).allBytes() + ofVersions(user).bytes();
     }
 }

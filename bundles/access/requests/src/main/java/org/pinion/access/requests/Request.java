@@ -62,7 +62,9 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
         /** By the pinning service, which makes one for each call. */
         SERVICE,
         /** It was replaced, and invisibly keeps its blocks until the CID in {@code pinUpdate} is complete. */
-        REPLACED
+        REPLACED,
+        /** It stands for a version of one of the user's names in lists and statuses, and is never stored. */
+        VERSION
     }
 
     Cid cid() {

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
@@ -113,6 +114,11 @@ final class RequestChanges {
 
     /** Makes or changes the one request that a user has for a CID outside the pinning service. */
     PinMerger.Result pin(Caller caller, Wish wish) {
+        return pin(caller, wish, quotas::of);
+    }
+
+    /** As {@link #pin(Caller, Wish)}, under the quota that a function gives for the user. */
+    PinMerger.Result pin(Caller caller, Wish wish, Function<String, Quota> quotaOf) {
         checkAllowed(caller, wish.pin().options());
         Cid cid = wish.pin().cid();
         return pins.locked(cid, () -> {
@@ -131,7 +137,7 @@ final class RequestChanges {
                     Pin.of(cid, options),
                     wish.bytes(),
                     "");
-            Quota quota = quotas.of(caller.user());
+            Quota quota = quotaOf.apply(caller.user());
             Request admitted = admit(request, quota, old);
             Pin written = admitted.ownForm(write(admitted, quota, wish, old, old));
             return last == null || wish.merge() != null || last.pin().isExpired(clock.instant())

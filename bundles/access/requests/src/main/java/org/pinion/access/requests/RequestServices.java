@@ -35,7 +35,8 @@ record RequestServices(
         RequestIndexer indexer,
         SharedPins pins,
         Quotas quotas,
-        OwnWrites ownWrites) {
+        OwnWrites ownWrites,
+        OwnVersions versions) {
     /** The jobs run at most this often, so that they cost a stream of pins little. */
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -61,7 +62,8 @@ record RequestServices(
                 indexer,
                 pins,
                 new Quotas(parts, rows, indexer, pins),
-                new OwnWrites());
+                new OwnWrites(),
+                new OwnVersions(parts));
     }
 
     /** Begins the definition of a job that reads the index and may change requests and pins. */

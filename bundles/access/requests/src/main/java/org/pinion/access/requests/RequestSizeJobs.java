@@ -200,7 +200,9 @@ final class RequestSizeJobs {
     /** Why the bytes do not fit, or empty. Replaced requests do not count, because they end when their successors are complete. */
     private String refusal(String user, long otherBytes, long bytes) {
         services.indexer().applyPending();
-        long used = services.rows().usage(user).bytes() + services.quotas().publishedBytes(user) + otherBytes;
+        long used = services.rows().usage(user).bytes()
+                + services.quotas().ofVersions(user).bytes()
+                + otherBytes;
         try {
             services.quotas().of(user).checkBytes(user, used, bytes, true);
             return "";

@@ -25,6 +25,7 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.UserPins;
 import org.pinion.toolkit.internal.UserUnpins;
 
 /** Assembles the requests and quotas of users, and registers their services. */
@@ -47,6 +48,7 @@ public final class RequestsComponent {
         parts.provide(OwnerSource.class, new RequestOwners(services, changes));
         parts.provide(PinRequests.class, new UserRequests(services, changes));
         parts.provide(UserUnpins.class, new OwnUnpins(services, changes));
+        parts.provide(UserPins.class, new NamedRequests(services, changes));
         parts.provide(ByteQuotas.class, services.quotas());
         QuotaGuard.provide(services.quotas(), services.parts(), executors);
         parts.provide(EndpointProvider.class, new QuotaEndpoints(services, changes));

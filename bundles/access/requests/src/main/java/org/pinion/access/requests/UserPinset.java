@@ -13,6 +13,7 @@
  */
 package org.pinion.access.requests;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,15 @@ final class UserPinset implements Pinset, PinMerger, PinReplacer, InlineCapable 
     public CompletionStage<Result> edit(Pin pin, PinMerge merge) {
         return changes.<CompletionStage<Result>>start(permit, () -> {
                     Request request = own.request(pin.cid());
+                    if (request != null && request.kind() == Request.Kind.VERSION) {
+                        services.versions()
+                                .edit(
+                                        caller,
+                                        request,
+                                        merge.apply(pin.options(), request.pin().options()));
+                        return CompletableFuture.completedFuture(
+                                new Result(get(pin.cid()).orElseThrow(OwnPins::notPinned), true));
+                    }
                     if (request != null) {
                         return editOwn(request, pin, merge);
                     }
@@ -225,8 +235,10 @@ final class UserPinset implements Pinset, PinMerger, PinReplacer, InlineCapable 
                     if (shared != null && caller.role().includes(Role.MANAGE)) {
                         return sharedPinset().unpin(cid);
                     }
-                    Request ended =
-                            OwnPins.shown(new OwnUnpins(services, changes).unpin(caller.user(), cid, request -> true));
+                    List<Request> claims = new ArrayList<>(
+                            new OwnUnpins(services, changes).unpin(caller.user(), cid, request -> true));
+                    claims.addAll(services.versions().unpin(caller.user(), cid, true));
+                    Request ended = OwnPins.shown(claims);
                     if (ended == null) {
                         throw OwnPins.notPinned();
                     }

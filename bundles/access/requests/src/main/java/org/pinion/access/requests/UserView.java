@@ -36,6 +36,7 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.stored.StorageStatus;
+import org.pinion.toolkit.internal.PinNames;
 
 /** Implements {@link PinView}. */
 final class UserView implements PinView {
@@ -92,8 +93,7 @@ final class UserView implements PinView {
 
     @Override
     public boolean sees(Cid cid) {
-        return caller.seesAllPins()
-                || !sources.services.records().of(cid, caller.user()).isEmpty();
+        return caller.seesAllPins() || new OwnPins(sources, caller).request(cid) != null;
     }
 
     @Override
@@ -105,8 +105,11 @@ final class UserView implements PinView {
         if (event.type().equals("status_changed")) {
             return fields.get("cid") instanceof Cid cid && sees(cid) ? Optional.of(event) : Optional.empty();
         }
-        boolean added = event.type().equals(RequestIndexer.ADDED);
-        if ((added || event.type().equals(RequestIndexer.REMOVED))
+        boolean added =
+                event.type().equals(RequestIndexer.ADDED) || event.type().equals(PinNames.ADDED);
+        if ((added
+                        || event.type().equals(RequestIndexer.REMOVED)
+                        || event.type().equals(PinNames.REMOVED))
                 && caller.user().equals(fields.get("user"))
                 && fields.get("pin") instanceof Pin pin) {
             return Optional.of(new Event(added ? "pin_added" : "pin_removed", Map.of("pin", pin)));

@@ -16,9 +16,14 @@ package org.pinion.api.content;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.api.common.pins.CallerPart;
@@ -29,17 +34,21 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.ContentResolver.Resolved;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.PinIndexes;
+import org.pinion.toolkit.internal.PinNames;
 import org.pinion.toolkit.internal.SiteNames;
+import org.pinion.toolkit.internal.VersionedName;
 
 /** Replaces the name of a pin or a site in a reference by its CID. Any thread that may block on the disk. */
 final class ContentNames {
     private static final int MAX_CANDIDATES = 10;
+    private static final Pattern NUMBERED = Pattern.compile("(.+)@(v[0-9]+)", Pattern.DOTALL);
     /** The newest candidates are chosen among that many. */
     private static final int MAX_SORTED = 10_000;
 
@@ -48,10 +57,12 @@ final class ContentNames {
 
     private final CallerPart<PinIndexes> pins;
     private final Part<ClusterNames> sites;
+    private final Part<PinNames> pinNames;
 
     ContentNames(Parts parts) {
         pins = new CallerPart<>(parts, PinIndexes.class);
         sites = parts.of(ClusterNames.class);
+        pinNames = parts.of(PinNames.class);
     }
 
     /** A name cannot hide a CID or a URL, but it comes before the forms that are guesses, such as a URL without its scheme. */
@@ -110,8 +121,7 @@ final class ContentNames {
 
     private Optional<Cid> root(String name, Caller caller) {
         Optional<Cid> live = liveVersion(name, caller);
-        List<Pin> named = pins.get(caller)
-                .named(name)
+        List<Pin> named = pinsNamed(name, caller)
                 .filter(pin -> live.isEmpty() || !(pin.cid().equals(live.get()) || isVersion(pin, name)))
                 .take(MAX_SORTED);
         if (named.isEmpty()) {
@@ -135,6 +145,40 @@ final class ContentNames {
                         + ContentReferences.quote(name)
                         + "; give one of their CIDs instead: " + candidates
                         + (named.size() > MAX_CANDIDATES ? " and more" : ""));
+    }
+
+    /** The plain pins of a name and its live version, or else the version that a text such as {@code report@v2} names. */
+    private Cursor<Pin> pinsNamed(String name, Caller caller) {
+        List<PinNames.KeptVersion> versions = versions(name, caller);
+        Set<Cid> kept = versions.stream().map(version -> version.pin().cid()).collect(Collectors.toSet());
+        Map<Cid, Pin> found = new LinkedHashMap<>();
+        versions.stream()
+                .filter(PinNames.KeptVersion::current)
+                .forEach(live -> found.put(live.pin().cid(), live.pin()));
+        pins.get(caller)
+                .named(name)
+                .filter(pin ->
+                        versions.isEmpty() || !(kept.contains(pin.cid()) || VersionedName.isVersionOf(pin, name)))
+                .take(MAX_SORTED)
+                .forEach(pin -> found.put(pin.cid(), pin));
+        Matcher numbered = NUMBERED.matcher(name);
+        if (found.isEmpty() && numbered.matches()) {
+            versions(numbered.group(1), caller).stream()
+                    .filter(version -> version.labels().contains(numbered.group(2)))
+                    .forEach(version -> found.put(version.pin().cid(), version.pin()));
+        }
+        return Cursor.of(found.values());
+    }
+
+    /** The caller's own name comes before those of other users. */
+    private List<PinNames.KeptVersion> versions(String name, Caller caller) {
+        PinNames service = pinNames.now();
+        List<PinNames.KeptVersion> all =
+                service == null || caller.kind() == Caller.Kind.ANONYMOUS ? List.of() : service.named(name);
+        String user = caller.kind() == Caller.Kind.USER ? caller.user() : "";
+        List<PinNames.KeptVersion> own =
+                all.stream().filter(version -> version.user().equals(user)).toList();
+        return own.isEmpty() && caller.seesAllPins() ? all : own;
     }
 
     private static String withDate(Pin pin) {

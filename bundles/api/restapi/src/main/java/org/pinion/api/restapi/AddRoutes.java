@@ -58,6 +58,7 @@ import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.UploadLookups;
+import org.pinion.toolkit.internal.VersionedAdder;
 
 /** Adding content. The answer is written while the body is still read. */
 final class AddRoutes {
@@ -121,6 +122,7 @@ final class AddRoutes {
     private final CallerPart<MergingAdder> mergingAdder;
     private final Part<Adder> lookupProvider;
     private final Part<UploadLookups> lookups;
+    private final Part<VersionedAdder> versionedAdder;
     private final Executors executors;
     private final StorageRoutes storage;
     private final Semaphore slots = new Semaphore(MAX_ADDS);
@@ -130,6 +132,7 @@ final class AddRoutes {
         adder = new CallerPart<>(parts, Adder.class);
         lookupProvider = parts.of(Adder.class);
         lookups = parts.of(UploadLookups.class);
+        versionedAdder = parts.of(VersionedAdder.class);
         mergingAdder = new CallerPart<>(parts, MergingAdder.class);
         this.executors = executors;
     }
@@ -143,6 +146,7 @@ final class AddRoutes {
                         .parameters(IMPORT_OPTIONS)
                         .parameters(CommonParameters.PIN_OPTIONS)
                         .parameters(MergeParameters.ALL)
+                        .parameters(VersionedAdd.PARAMETERS)
                         .parameters(WaitParameters.ALL)
                         .request(new Payload("multipart/form-data", FILES))
                         .response(Payload.lines(Schemas.ADDED_OUTPUT))
@@ -187,11 +191,16 @@ final class AddRoutes {
         if (wait != null && params.noPin()) {
             throw PinParameters.bad("parameter wait needs a pin, so it cannot go with no-pin=true");
         }
+        VersionedAdder.Options versioned = VersionedAdd.options(request);
         PartSource source = new PartSource(parts);
         try {
             source.begin();
         } catch (IOException e) {
             throw PinParameters.bad(String.valueOf(e.getMessage()));
+        }
+        if (versioned != null) {
+            return new VersionedAdd(exchange, executors, () -> begin(exchange))
+                    .run(versionedAdder.get(), source, params, versioned);
         }
         AddRequest call = new AddRequest(exchange, params, merge);
         if (!streamed) {

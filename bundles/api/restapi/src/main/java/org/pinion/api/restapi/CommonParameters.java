@@ -65,7 +65,7 @@ final class CommonParameters {
             query(
                     "owner",
                     STRING,
-                    "Only the pins of an owner: operator, request:USER, name:NAME, follow:PATH, or a kind such as name (Pinion)"),
+                    "Only the pins of an owner: operator, request:USER, version:NAME, name:NAME, follow:PATH, or a kind such as name (Pinion)"),
             query("type", STRING, "Only these pin types, separated by commas (Pinion)"));
 
     private CommonParameters() {}

@@ -32,7 +32,7 @@ import org.pinion.toolkit.internal.VersionedName;
  * @param label the user or name; empty for all owners of the kind
  */
 record OwnerFilter(String kind, String label) {
-    private static final Pattern FORM = Pattern.compile("[a-z]+|(request|name|follow):(\\P{Cc}{1,512})");
+    private static final Pattern FORM = Pattern.compile("[a-z]+|(request|name|follow|version):(\\P{Cc}{1,512})");
 
     static OwnerFilter parse(String text) {
         Matcher form = FORM.matcher(text);
@@ -40,7 +40,7 @@ record OwnerFilter(String kind, String label) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     "parameter owner invalid: \"" + text
-                            + "\" is not operator, another kind of owner, request:USER, name:NAME or follow:PATH");
+                            + "\" is not operator, another kind of owner, request:USER, version:NAME, name:NAME or follow:PATH");
         }
         return form.group(1) == null ? new OwnerFilter(text, "") : new OwnerFilter(form.group(1), form.group(2));
     }
@@ -57,6 +57,9 @@ record OwnerFilter(String kind, String label) {
 
     /** Selects among the pins of the {@link #reader}. */
     Cursor<Pin> select(Cursor<Pin> pins) {
+        if (kind.equals(VersionedName.PIN_VERSION) && !label.isEmpty()) {
+            return pins.filter(pin -> VersionedName.isVersionOf(pin, label));
+        }
         return isUser() ? pins : pins.filter(pin -> isAmong(OwnerMarks.of(pin)));
     }
 

@@ -129,6 +129,9 @@ final class Schemas {
             .optionalField("allocations", arrayOf(PEER_ID))
             .optionalField("already_pinned", BOOLEAN)
             .optionalField("replaced", REPLACED)
+            .optionalField(
+                    "version", STRING.describedAs("With replace=true, the number of the new version, such as v2"))
+            .optionalField("message", STRING)
             .named("AddedOutput");
     static final ApiSchema METRIC = OBJECT.field("name", STRING)
             .field("peer", PEER_ID)

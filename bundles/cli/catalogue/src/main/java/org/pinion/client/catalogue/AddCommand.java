@@ -23,7 +23,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.Download;
+import org.pinion.client.ReplaceOptions;
 import org.pinion.client.TerminalText;
+import org.pinion.client.VersionCalls;
 import org.pinion.client.add.AddFlags;
 import org.pinion.client.add.FileSelection;
 import org.pinion.client.add.FileTree;
@@ -46,7 +48,9 @@ final class AddCommand {
             options. Several paths are wrapped in one directory. In a peer's shell, files are read on the peer's \
             machine with the peer's permissions.
             Of files and directories of 4 MiB or more, only the blocks that the cluster lacks are sent, and a broken \
-            upload resumes. With --replace, your earlier pins of the same --name are removed once the new one has its copies.
+            upload resumes.
+            With --replace, the content becomes the new version of your --name once it is stored, and the name releases the versions \
+            beyond --keep. Content that has another name or owner stays pinned. "versions ls" lists the versions.
 
             With --format car, a CAR file with a single root is imported, and the options about blocks have no effect.
             If a CAR is split into parts, add them with --no-pin, and within an hour the part with the root without it.
@@ -63,6 +67,8 @@ final class AddCommand {
     private final boolean stream;
     private final List<Added> collected = new ArrayList<>();
     private @Nullable UploadDisplay progress;
+    private @Nullable ReplaceOptions replacing;
+    private VersionCalls.@Nullable Replaced version;
     private @Nullable Added last;
 
     /** The last line that is content: the lines of a sharded add end with its shards and their list. */
@@ -84,7 +90,7 @@ final class AddCommand {
         options.add(Option.flag("wait only for the contacted peer to store the blocks", "local"));
         options.addAll(PinFlags.common());
         options.add(PinEdits.MERGE);
-        options.add(Option.flag("wait for the copies, then unpin your earlier pins of that name", "replace"));
+        options.addAll(ReplaceFlags.OPTIONS);
         options.add(UploadDisplay.REHASH);
         options.add(UploadDisplay.RETRY);
         options.addAll(FileChoices.options());
@@ -122,26 +128,29 @@ final class AddCommand {
         AddParams params = AddFlags.read(call, PinFlags.read(call, this::peer), paths.size() > 1);
         check(params);
         paths.forEach(path -> check(path, params));
-        EarlierPins earlier = new EarlierPins(call, params);
+        replacing = ReplaceFlags.read(call, params);
+        EarlierPins earlier = new EarlierPins(call, params, call.flag("replace") && replacing == null);
         Map<String, String> replaced = send(paths, params);
-        Cid pinned = lastContent == null ? null : lastContent.cid();
-        if (pinned != null) {
-            PinEdits.warn(call, pinned, replaced);
+        Added content = lastContent;
+        Cid root = content == null ? null : content.cid();
+        if (content == null || root == null) {
+            return;
         }
-        if (call.flag("wait") && !params.noPin() && pinned != null) {
-            StatusWait.untilStored(call, pinned);
+        PinEdits.warn(call, root, replaced);
+        if (version != null) {
+            call.note(version.message());
+        } else if (call.flag("wait") && !params.noPin()) {
+            StatusWait.untilStored(call, root);
         }
-        if (pinned != null) {
-            earlier.succeededBy(pinned);
-        }
+        // For a CAR file the peer reports the bytes of its blocks, and a size only if the root is a file.
+        long bytes = Math.max(content.size(), content.bytes());
+        earlier.succeededBy(root, bytes);
         boolean readByPerson = call.output().isTerminal()
                 && !quiet
                 && !quieter
                 && !call.encoding().isJson();
-        Added content = lastContent;
-        if (readByPerson && content != null && content.cid() != null) {
-            // For a CAR file the peer reports the bytes of its blocks, and a size only if the root is a file.
-            call.print(AddSummary.of(call, content.cid(), Math.max(content.size(), content.bytes())));
+        if (readByPerson) {
+            call.print(AddSummary.of(call, root, bytes));
         }
     }
 
@@ -184,7 +193,10 @@ final class AddCommand {
     }
 
     private Map<String, String> upload(AddSource source, AddParams params) throws IOException {
-        if (call.flag("merge")) {
+        if (replacing != null) {
+            ClientRun run = PinEdits.client(call);
+            version = run.client().versions().replace(source, params, replacing, run.sender(), this::added);
+        } else if (call.flag("merge")) {
             ClientRun run = PinEdits.client(call);
             run.client().pinEdits().addMerging(source, params, PinMerge.KEEP, run.sender(), this::added);
         } else if (call instanceof ClientRun run) {

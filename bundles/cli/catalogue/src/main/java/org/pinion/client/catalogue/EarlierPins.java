@@ -13,23 +13,31 @@
  */
 package org.pinion.client.catalogue;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.model.users.CallerIdentity;
 import org.pinion.spi.Pin;
-import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.state.PinQuery;
 
-/** The pins that had the name of an add before it. {@code --replace} removes them; otherwise the user is told about them. */
+/**
+ * The pins that had the name of an add before it. The user is told about them, or {@code --replace} unpins them if the peer keeps no
+ * versions, as those of IPFS Cluster and of release 0.2.0 do not.
+ */
 final class EarlierPins {
     private static final int MAX_PINS = 10_000;
 
+    /** The size of an empty file as a dag-pb node. An empty folder is smaller. */
+    private static final int EMPTY_NODE_BYTES = 6;
+
     private final CommandRun call;
     private final String name;
+    private final boolean unpins;
 
     /** Null for a peer without users, such as one of IPFS Cluster. */
     private @Nullable CallerIdentity caller;
@@ -37,13 +45,11 @@ final class EarlierPins {
     private List<Pin> pins = List.of();
 
     /** Lists the pins to replace before the upload, so that none is removed which was made meanwhile. */
-    EarlierPins(CommandRun call, AddParams params) {
+    EarlierPins(CommandRun call, AddParams params, boolean unpins) {
+        this.unpins = unpins;
         this.call = call;
         name = params.noPin() ? "" : params.pin().name();
-        if (call.flag("replace")) {
-            if (name.isEmpty() || params.shard()) {
-                throw call.unusable("replace", "it needs --name, and cannot be combined with --no-pin or --shard");
-            }
+        if (unpins) {
             caller = identify();
             if (caller != null && List.of("read", "add").contains(caller.role())) {
                 throw call.failed(
@@ -73,8 +79,17 @@ final class EarlierPins {
     }
 
     /** Call it once the root is in the pin set. */
-    void succeededBy(Cid root) {
-        if (call.flag("replace")) {
+    void succeededBy(Cid root, long bytes) {
+        if (unpins) {
+            boolean isEmpty = bytes <= (root.codec() == Cid.DAG_PB ? EMPTY_NODE_BYTES : 0);
+            if (isEmpty
+                    && !call.flag("allow-empty")
+                    && pins.stream().anyMatch(old -> !old.cid().equals(root))) {
+                throw call.failed(
+                        "",
+                        "the new content " + root + " is empty, so the earlier pins of \"" + name
+                                + "\" stay; check its source, or pass --allow-empty");
+            }
             replace(root);
         } else if (!name.isEmpty()) {
             warn(root);
@@ -85,27 +100,31 @@ final class EarlierPins {
         List<Pin> others;
         try {
             // IPFS Cluster would send its whole pin set.
-            others = identify() == null
-                    ? List.of()
-                    : named().stream().filter(pin -> !pin.cid().equals(root)).toList();
+            others = identify() == null ? List.of() : namesakes(root);
         } catch (ApiException theAddHasSucceeded) {
             return;
         }
         if (!others.isEmpty()) {
             call.note("warning: the name \"" + name + "\" is also that of "
                     + others.get(0).cid() + (others.size() > 1 ? " and " + (others.size() - 1) + " more" : "")
-                    + "; --replace unpins your earlier pins of that name");
+                    + (call.flag("replace")
+                            ? ", which is no version of it; \"pin rm CID\" unpins that"
+                            : "; add with --replace to keep only the latest content under a name"));
         }
     }
 
+    private List<Pin> namesakes(Cid root) {
+        Set<Cid> expected = new HashSet<>(Set.of(root));
+        if (call.flag("replace")) {
+            PinEdits.client(call).client().versions().history(name).stream()
+                    .filter(version -> !version.state().equals("released"))
+                    .forEach(version -> expected.add(version.cid()));
+        }
+        return named().stream().filter(pin -> !expected.contains(pin.cid())).toList();
+    }
+
     private void replace(Cid root) {
-        // One copy shows that the pin has reached this peer's pin set, which has its replication factors.
-        StatusWait.until(call, root, TrackerStatus.PINNED, 1);
-        StatusWait.until(
-                call,
-                root,
-                TrackerStatus.PINNED,
-                call.pins().allocation(root).options().replicationMin());
+        StatusWait.untilStored(call, root);
         for (Pin pin : named()) {
             boolean isEarlier = pins.stream()
                     .anyMatch(old -> old.cid().equals(pin.cid()) && Objects.equals(old.timestamp(), pin.timestamp()));

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
@@ -95,7 +96,7 @@ final class PinCommands {
         if (hasList) {
             PinListFile.pin(call, wishes);
         } else {
-            each(call, paths, pinning(call, wishes), TrackerStatus.PINNED);
+            each(call, paths, pinning(call, wishes).andThen(Optional::of), TrackerStatus.PINNED);
         }
     }
 
@@ -130,10 +131,13 @@ final class PinCommands {
     }
 
     private static void each(
-            CommandRun call, List<ResolvedContent> paths, Function<ResolvedContent, Pin> change, TrackerStatus target) {
+            CommandRun call,
+            List<ResolvedContent> paths,
+            Function<ResolvedContent, Optional<Pin>> change,
+            TrackerStatus target) {
         List<Pin> done = new ArrayList<>();
         try {
-            paths.forEach(path -> done.add(change.apply(path)));
+            paths.forEach(path -> change.apply(path).ifPresent(done::add));
         } catch (RuntimeException e) {
             done.forEach(pin -> print(call, pin, target == TrackerStatus.PINNED)); // these are changed
             throw e;
@@ -151,6 +155,7 @@ final class PinCommands {
                 """
                 Removes items from the shared pin set immediately; the IPFS nodes unpin them afterwards. The status is \
                 printed one second later. --file unpins a list in any format that pin add --file takes.
+                If you give a name, and its content is a version of add --replace, only that name loses it.
                 While the content is in the trash, trash restore undoes the unpin.
                 """,
                 List.of(
@@ -164,7 +169,7 @@ final class PinCommands {
         if (PinListFile.isGiven(call)) {
             PinListFile.unpin(call);
         } else {
-            each(call, paths(call), content -> call.pins().unpin(content.path()), TrackerStatus.UNPINNED);
+            each(call, paths(call), content -> NamedUnpin.unpin(call, content), TrackerStatus.UNPINNED);
         }
     }
 

@@ -33,10 +33,15 @@ final class StatusWait {
 
     private StatusWait(CommandRun call) {
         this.call = call;
+        timeout = timeout(call);
+        polling = new StatusPolling(timeout);
+    }
+
+    /** The command's time limit; zero if it has none. */
+    static Duration timeout(CommandRun call) {
         Duration given = call.duration("wait-timeout");
         // For IPFS Cluster, a second and less is no limit.
-        timeout = call.isLenient() && given.compareTo(SETTLING) <= 0 ? Duration.ZERO : given;
-        polling = new StatusPolling(timeout);
+        return call.isLenient() && given.compareTo(SETTLING) <= 0 ? Duration.ZERO : given;
     }
 
     /** Waits if wanted, then prints status or pin of each. */
@@ -62,11 +67,6 @@ final class StatusWait {
     /** Returns when a pin is stored, and otherwise fails with the peers and their reasons. */
     static void untilStored(CommandRun call, Cid cid) {
         new StatusWait(call).stored(List.of(cid));
-    }
-
-    /** Polls until {@code limit} peers have the status; 0 and less means all. */
-    static void until(CommandRun call, Cid cid, TrackerStatus target, int limit) {
-        new StatusWait(call).poll(cid, new AwaitedStatus(target, limit));
     }
 
     private void stored(List<Cid> cids) {

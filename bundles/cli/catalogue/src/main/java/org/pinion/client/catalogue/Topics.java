@@ -37,7 +37,7 @@ public final class Topics {
     private static final List<Task> TASKS = List.of(
             task("Sign-in", "login logout contexts whoami"),
             task("Cluster", "overview id peers invitations config secrets follower-template version"),
-            task("Content", "add ls cat get pin status trash import denylist"),
+            task("Content", "add ls cat get pin status versions trash import denylist"),
             task("Publishing", "publish names follows"),
             task("User", "users tokens quotas requests audit"),
             task("Monitoring", "health usage jobs guards webhooks"),
@@ -75,6 +75,7 @@ public final class Topics {
             entry("trash", "Restores what was unpinned"),
             entry("usage", "Shows what takes up space"),
             entry("users", "Manages users"),
+            entry("versions", "Manages the versions that \"add --replace\" keeps"),
             entry("webhooks", "Sends events to other services"));
 
     private Topics() {}

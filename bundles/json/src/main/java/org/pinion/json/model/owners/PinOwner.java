@@ -21,7 +21,7 @@ import org.pinion.json.document.DocumentField;
 
 /** A line of {@code GET /owners/{cid}}: one owner of a pin, with its terms. */
 public record PinOwner(
-        @DocumentField("operator, request, name, follow, root, or a kind that a bundle has added")
+        @DocumentField("operator, request, version, name, follow, root, or a kind that a bundle has added")
         String kind,
 
         String id,

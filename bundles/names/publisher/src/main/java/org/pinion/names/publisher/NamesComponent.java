@@ -64,6 +64,7 @@ import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.start.PendingStart;
+import org.pinion.toolkit.internal.PinAliases;
 import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.query.Queries;
@@ -197,6 +198,7 @@ public final class NamesComponent {
             parts.provide(OwnerSource.class, new VersionSource(SiteNamespace.FOLLOW, store, executors));
             lookups.provide(OwnerSource.class, new VersionSource(SiteNamespace.NAME, store, executors));
             lookups.provide(NameStore.class, store);
+            lookups.provide(PinAliases.class, store::aliases);
             lookups.provide(PinClaims.class, lookup);
             lookups.provide(VersionOwners.class, lookup);
             lookups.provide(VersionReservations.class, new ReservedBytes(store, parts, clock));

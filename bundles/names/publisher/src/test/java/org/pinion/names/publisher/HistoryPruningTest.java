@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pinion.names.common.owners.HistoryPruning;
 import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.publisher.store.NameStoreFixture;
 
@@ -52,6 +53,23 @@ class HistoryPruningTest extends NameStoreFixture {
         assertThat(prune(SITE, 8))
                 .matches(history ->
                         history.allVersions().isEmpty() && history.head().isPresent());
+        assertThat(prune(SITE, 8).isEmpty()).isTrue();
+    }
+
+    @Test
+    void anUnpinnedVersionKeepsItsPlaceAndANameWithoutContentIsForgottenAfterAWeek() {
+        publish(SITE, 1);
+        PublishAttempt second = publish(SITE, 2);
+        store.put(SITE, new VersionEnd(publish(SITE, 3).id(), START, false));
+        assertThat(prune(SITE, 8).kept()).containsExactly(cid(2));
+
+        store.put(SITE, new VersionEnd(second.id(), START, false));
+
+        assertThat(prune(SITE, 7).allVersions()).hasSize(3);
+        for (Runnable write : HistoryPruning.writes(store, store.get(SITE), START.plus(Duration.ofDays(8)))) {
+            write.run();
+            assertThat(store.get(SITE).kept()).isEmpty();
+        }
         assertThat(prune(SITE, 8).isEmpty()).isTrue();
     }
 

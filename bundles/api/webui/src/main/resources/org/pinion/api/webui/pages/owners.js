@@ -22,7 +22,7 @@ import {isOffered} from './views.js';
 
 /**
  * @typedef {object} Owner
- * @property {string} kind operator, request, name, follow, or a kind that a bundle has added
+ * @property {string} kind operator, request, version, name, follow, or a kind that a bundle has added
  * @property {string} label the user or name; empty for the operator, and if this peer has no record of the owner
  * @property {string} protection why it prevents an unpin; empty if it does not
  * @property {{text: string, isLive: boolean}} [version] which version of its name the pin is
@@ -32,7 +32,7 @@ import {isOffered} from './views.js';
 /** @type {Ownership} */
 export const OPERATOR_ONLY = {owners: [{kind: 'operator', label: '', protection: ''}], total: 1};
 
-const ICONS = new Map([['request', 'account'], ['name', 'names'], ['follow', 'names']]);
+const ICONS = new Map([['request', 'account'], ['version', 'names'], ['name', 'names'], ['follow', 'names']]);
 const MAX_CHOICES = 200;
 
 /**
@@ -53,11 +53,11 @@ export async function ownersOf(cids, signal) {
  */
 export async function ownersWithVersions(cids, signal) {
   const found = await ownersOf(cids, signal);
-  /** @type {Map<string, Promise<{name?: string, cid?: string, pending?: string, version?: string}[]>>} */
+  /** @type {Map<string, Promise<{name?: string, cid?: string, pending?: string, version?: string, state?: string}[]>>} */
   const lists = new Map();
-  const listOnce = (/** @type {string} */ path) => {
-    const rows = lists.get(path) ?? list(path, null, signal).catch(() => []);
-    lists.set(path, rows);
+  const listOnce = (/** @type {string} */ path, name = '') => {
+    const rows = lists.get(`${path} ${name}`) ?? list(path, name ? {name} : null, signal).catch(() => []);
+    lists.set(`${path} ${name}`, rows);
     return rows;
   };
   await Promise.all([...found].flatMap(([cid, {owners}]) => owners.filter(isVersion).map(async (owner) => {
@@ -69,6 +69,13 @@ export async function ownersWithVersions(cids, signal) {
     } else if (name) {
       const versions = owner.kind === 'name' ? await listOnce(`names/${encodeURIComponent(owner.label)}/versions`) : [];
       owner.version = {text: versions.find((one) => one.cid === cid && one.version)?.version ?? 'earlier version', isLive: false};
+    }
+  })));
+  await Promise.all([...found].flatMap(([cid, {owners}]) => owners.filter(({kind, label}) => kind === 'version' && label).map(async (owner) => {
+    const row = (await listOnce('versions', owner.label)).find((one) => one.cid === cid && one.state !== 'failed' && one.state !== 'released');
+    if (row) {
+      const isLive = row.state === 'live';
+      owner.version = {text: isLive ? `${row.version}, live` : row.version ?? 'next version', isLive};
     }
   })));
   return found;

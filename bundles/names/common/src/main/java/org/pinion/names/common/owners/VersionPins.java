@@ -136,7 +136,8 @@ public final class VersionPins {
                 : "";
     }
 
-    private Pin claim(String name, String id, Pin content) {
+    /** Writes the pin for a recorded version or attempt. {@code content} is as in {@link PinOwners.Claim}. */
+    public Pin claim(String name, String id, Pin content) {
         OwnerId owner = VersionSource.ownerId(namespace, name, id);
         return Waits.await(
                 owners.get().claim(new PinOwners.Claim(owner, content, List.of(), List.of())),

@@ -98,9 +98,7 @@ public final class VersionSource implements OwnerSource {
 
     private static PinOptions terms(VersionHistory history, VersionPolicy given) {
         VersionPolicy policy = history.isFollow() ? history.policy().orElse(given) : given;
-        return policy.terms().name().isEmpty()
-                ? policy.pinOptions().name(history.name()).build()
-                : policy.terms();
+        return policy.pinOptions().name(history.pinName(policy)).build();
     }
 
     @Override

@@ -15,17 +15,20 @@ package org.pinion.names.common.store;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
+import org.pinion.toolkit.internal.PinAliases;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.TableView;
@@ -132,6 +135,18 @@ public final class NameStore {
     public List<VersionHistory> withCid(Cid cid) {
         List<String> names = namesByCid.get(cid);
         return names == null ? List.of() : names.stream().map(this::get).toList();
+    }
+
+    /** As {@link PinAliases#matching}, for the kept versions. Never blocks. */
+    public Map<Cid, String> aliases(Predicate<String> wanted) {
+        Map<Cid, String> aliases = new HashMap<>();
+        for (VersionHistory history : histories.values()) {
+            history.live()
+                    .map(live -> history.pinName(live.policy()))
+                    .filter(wanted)
+                    .ifPresent(name -> history.kept().forEach(cid -> aliases.putIfAbsent(cid, name)));
+        }
+        return aliases;
     }
 
     /** Like {@link #get}, but with the records of other peers whose notifications are still queued. */

@@ -143,6 +143,11 @@ public final class VersionHistory {
         return name;
     }
 
+    /** The name that a version or an attempt with this policy gives to its pin. */
+    public String pinName(VersionPolicy policy) {
+        return policy.terms().name().isEmpty() ? name : policy.terms().name();
+    }
+
     /** Whether it is a foreign name that is or was followed. */
     public boolean isFollow() {
         return name.startsWith("/");

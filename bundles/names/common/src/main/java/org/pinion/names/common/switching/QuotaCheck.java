@@ -76,7 +76,7 @@ final class QuotaCheck {
 
     /** Content that the name keeps already needs no quota, so a user who is over the quota can still roll back. */
     private Optional<VersionQuota.Budget> budget(VersionHistory history) {
-        return history.kept().contains(attempt.cid()) ? Optional.empty() : rules.budget(history);
+        return history.kept().contains(attempt.cid()) ? Optional.empty() : rules.budget(history, attempt);
     }
 
     /** The attempt with its reservation. */

@@ -33,7 +33,7 @@ public interface SwitchRules {
     boolean allows(StorageStatus copies, Duration timeLeft, BooleanSupplier isCancelled);
 
     /** The quota that the new version has to fit into; empty if none applies. */
-    Optional<VersionQuota.Budget> budget(VersionHistory history);
+    Optional<VersionQuota.Budget> budget(VersionHistory history, PublishAttempt attempt);
 
     /**
      * Writes the version, which switches the name.

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -39,6 +38,7 @@ import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.names.common.switching.DurationParameters;
 import org.pinion.names.common.switching.HistoryDocuments;
+import org.pinion.names.common.switching.SwitchLimiter;
 import org.pinion.names.common.switching.VersionSwitch;
 import org.pinion.names.publisher.checking.ContentCheck;
 import org.pinion.names.publisher.publishing.NamePublisher;
@@ -82,7 +82,7 @@ public final class NameEndpoints implements EndpointProvider {
     private final Part<ContentResolver> resolver;
     private final Part<SiteLinks> gateway;
     private final Executors executors;
-    private final Semaphore slots = new Semaphore(MAX_PUBLISHES);
+    private final SwitchLimiter publishes = new SwitchLimiter(MAX_PUBLISHES, "publishes");
 
     /** Serves nothing until it is registered. */
     public NameEndpoints(NameRequests requests, NamePublisher publisher, VersionSwitch.Services switches, Parts parts) {
@@ -328,38 +328,12 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
 
     private Cursor<PublishProgress> start(EndpointCall call, Publication.Request request) {
         call.exchange().auditTarget(request.name() + " " + request.attempt().cid());
-        if (!slots.tryAcquire()) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE,
-                    MAX_PUBLISHES + " publishes are waiting on this peer, which is the limit; try again");
-        }
-        VersionSwitch publication;
-        try {
-            publication = requests.withinLimits(
+        return publishes.open(() -> {
+            VersionSwitch change = requests.withinLimits(
                     call, request.name(), new Publication(publisher, switches, content, request)::begin);
-        } catch (RuntimeException e) {
-            slots.release();
-            throw e;
-        }
-        call.exchange().onStop(publication::cancel);
-        return new Cursor<>() {
-            private boolean closed;
-
-            @Override
-            public @Nullable PublishProgress next() {
-                VersionSwitch.Progress progress = publication.next();
-                return progress == null ? null : line(call, request, progress);
-            }
-
-            @Override
-            public void close() {
-                if (!closed) {
-                    closed = true;
-                    slots.release();
-                    publication.close();
-                }
-            }
-        };
+            call.exchange().onStop(change::cancel);
+            return change.map(progress -> line(call, request, progress));
+        });
     }
 
     private PublishProgress line(EndpointCall call, Publication.Request request, VersionSwitch.Progress progress) {

@@ -20,7 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,7 +55,6 @@ import org.pinion.spi.names.ResolvedName;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.stored.StorageStatus;
-import org.pinion.spi.stored.StorageWatch;
 import org.pinion.spi.stored.StoredPins;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
@@ -89,11 +90,12 @@ public final class FollowJob implements AutoCloseable {
     private final Workers workers;
     private final Job job;
 
-    /** Belongs to the job's lane. */
-    private final Map<String, Poll> polls = new HashMap<>();
+    /** Only the job's lane adds to it. */
+    private final Map<String, Poll> polls = new ConcurrentHashMap<>();
 
     /** The state of one follow. While it is {@code busy}, the fields that are not volatile belong to its worker. */
     private static final class Poll {
+        final AttemptWatches watches;
         volatile boolean busy;
         volatile @Nullable Throwable error;
         long checkedNanos;
@@ -101,7 +103,8 @@ public final class FollowJob implements AutoCloseable {
         int failures;
         String failure = "";
 
-        Poll(long dueNanos) {
+        Poll(long dueNanos, AttemptWatches watches) {
+            this.watches = watches;
             this.dueNanos = dueNanos;
             checkedNanos = dueNanos - COPY_CHECK_INTERVAL.toNanos();
         }
@@ -153,8 +156,16 @@ public final class FollowJob implements AutoCloseable {
 
     private void assignmentChanged() {
         if (!job.isAssigned()) {
-            polls.clear();
+            retainPolls(Set.of());
         }
+    }
+
+    private void retainPolls(Set<String> names) {
+        polls.forEach((name, poll) -> {
+            if (!names.contains(name) && polls.remove(name, poll)) {
+                poll.watches.close();
+            }
+        });
     }
 
     /**
@@ -192,11 +203,12 @@ public final class FollowJob implements AutoCloseable {
     private Next advance(JobRun run, Duration minInterval) {
         List<VersionHistory> followed =
                 store.all().stream().filter(VersionHistory::isFollowed).toList();
-        polls.keySet().retainAll(followed.stream().map(VersionHistory::name).collect(Collectors.toSet()));
+        retainPolls(followed.stream().map(VersionHistory::name).collect(Collectors.toSet()));
         run.progress(followed.isEmpty() ? "" : ReportTexts.count(followed.size(), "followed name"));
         Next next = Next.IDLE;
         for (VersionHistory history : followed) {
-            Poll poll = polls.computeIfAbsent(history.name(), name -> new Poll(executors.nanoTime()));
+            Poll poll = polls.computeIfAbsent(
+                    history.name(), name -> new Poll(executors.nanoTime(), new AttemptWatches(stored)));
             Optional.ofNullable(poll.error).ifPresent(run::partlyFailed);
             if (poll.busy) {
                 continue;
@@ -246,7 +258,9 @@ public final class FollowJob implements AutoCloseable {
             }
             poll.dueNanos = executors.nanoTime() + Math.max(wait.toNanos(), minInterval.toNanos());
         }
-        String failure = switchIfReplicated(store.get(name));
+        String failure = switchIfReplicated(store.get(name), poll.watches);
+        poll.watches.retain(
+                store.get(name).running(now()).stream().map(PublishAttempt::cid).toList());
         if (failure.isEmpty() && poll.failures > 0) {
             failure = poll.failures >= REPORTED_FAILURES
                     ? poll.failure
@@ -310,15 +324,15 @@ public final class FollowJob implements AutoCloseable {
     }
 
     /** Switches to the newest attempt that has its copies, and returns what keeps the newest one from having them. */
-    private String switchIfReplicated(VersionHistory history) {
+    private String switchIfReplicated(VersionHistory history, AttemptWatches watches) {
         List<PublishAttempt> running = history.running(now());
         String failure = "";
         for (int i = 0; i < running.size(); i++) {
             PublishAttempt attempt = running.get(i);
             String obstacle;
             try {
-                StorageStatus copies =
-                        copiesOf(pins.ensure(history, attempt, List.of()).cid());
+                StorageStatus copies = watches.copiesOf(
+                        pins.ensure(history, attempt, List.of()).cid());
                 if (copies.isStored()) {
                     supersede(history, running.subList(i + 1, running.size()));
                     switchTo(history.name(), attempt);
@@ -334,12 +348,6 @@ public final class FollowJob implements AutoCloseable {
             failure = i == 0 ? obstacle : failure;
         }
         return failure;
-    }
-
-    private StorageStatus copiesOf(Cid cid) {
-        try (StorageWatch watch = stored.get().watch(cid)) {
-            return Waits.await(watch.next(Duration.ZERO), RESOLVE_TIMEOUT, "asking for the copies of " + cid);
-        }
     }
 
     private void switchTo(String name, PublishAttempt attempt) {
@@ -361,5 +369,6 @@ public final class FollowJob implements AutoCloseable {
     @Override
     public void close() {
         workers.close();
+        retainPolls(Set.of());
     }
 }

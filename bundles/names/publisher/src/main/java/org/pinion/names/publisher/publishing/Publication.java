@@ -96,8 +96,8 @@ public final class Publication implements SwitchRules {
     }
 
     @Override
-    public Optional<VersionQuota.Budget> budget(VersionHistory history) {
-        return services.quota().budget(history, request.attempt.owner(), request.attempt.policy());
+    public Optional<VersionQuota.Budget> budget(VersionHistory history, PublishAttempt attempt) {
+        return services.quota().budget(history, attempt.owner(), attempt.policy());
     }
 
     @Override

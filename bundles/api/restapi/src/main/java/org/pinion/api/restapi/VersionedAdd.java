@@ -1,0 +1,166 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.restapi;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.pinion.json.model.names.PublishProgress;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.adder.AddSource;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.PinParameters;
+import org.pinion.toolkit.internal.VersionedAdder;
+
+/**
+ * One add with {@code replace=true}. Its lines are held back for a while, so that a refusal usually has its own HTTP status, and the line
+ * of the root until the name has switched. For one thread.
+ */
+final class VersionedAdd {
+    static final List<Parameter> PARAMETERS = List.of(
+            Parameter.query(
+                    "replace",
+                    ApiSchema.BOOLEAN,
+                    "Makes the content the new version of your name once it is stored, within wait-timeout or else 24h (Pinion)"),
+            Parameter.query(
+                    "keep",
+                    ApiSchema.INTEGER,
+                    "With replace, how many versions stay pinned; 1 at first, and then as before (Pinion)"),
+            Parameter.query(
+                    "allow-empty",
+                    ApiSchema.BOOLEAN,
+                    "With replace, lets empty content replace other content (Pinion)"));
+
+    private static final int LINE_BYTES = 1024;
+    private static final int MAX_HELD_BYTES = 1 << 20;
+    private static final Duration FLUSH_INTERVAL = Duration.ofSeconds(1);
+
+    private final Exchange exchange;
+    private final Executors executors;
+    private final Runnable beginResponse;
+    private final JsonBuffer held;
+    private AddOutput.@Nullable Added last;
+    private long sentNanos;
+    private volatile boolean isStopped;
+
+    /** {@code beginResponse} sets the headers of a stream, unless they have been sent. */
+    VersionedAdd(Exchange exchange, Executors executors, Runnable beginResponse) {
+        this.exchange = exchange;
+        this.executors = executors;
+        this.beginResponse = beginResponse;
+        held = Replies.buffer(exchange, LINE_BYTES);
+        sentNanos = executors.nanoTime();
+    }
+
+    /** Null unless the request asks to replace. */
+    static VersionedAdder.@Nullable Options options(Exchange.Request request) {
+        String keep = request.parameter("keep");
+        boolean allowsEmpty = PinParameters.bool(request, "allow-empty", false);
+        if (!PinParameters.bool(request, "replace", false)) {
+            if (!keep.isEmpty() || allowsEmpty) {
+                throw PinParameters.bad("the parameters keep and allow-empty need replace=true");
+            }
+            return null;
+        }
+        if (!keep.matches("|[1-9][0-9]{0,8}")) {
+            throw PinParameters.bad("parameter keep invalid: \"" + keep + "\" is not a number from 1 up");
+        }
+        if (!PinParameters.bool(request, "stream-channels", true)) {
+            throw PinParameters.bad("parameter replace needs a streamed response; leave out stream-channels=false");
+        }
+        return new VersionedAdder.Options(
+                keep.isEmpty() ? 0 : Integer.parseInt(keep),
+                allowsEmpty,
+                request.parameter("wait-timeout"),
+                MergeParameters.of(request));
+    }
+
+    CompletionStage<Void> run(VersionedAdder adder, AddSource source, AddParams params, VersionedAdder.Options options)
+            throws IOException {
+        PublishProgress result;
+        try (Cursor<PublishProgress> reports = adder.add(exchange.caller(), source, params, options, this::added)) {
+            result = awaitSwitch(reports);
+        } catch (ClusterException e) {
+            // The trailer of a stream has no status.
+            if (exchange.isCommitted()) {
+                JsonRecords.error(held, e.httpStatus(), e.getMessage());
+                held.raw('\n');
+                flush();
+            }
+            throw e;
+        }
+        AddOutput.Added root = Objects.requireNonNull(last);
+        String message = result.message() + (result.hint() == null ? "" : ". " + result.hint());
+        held.value(json -> held.records().addedVersion(json, root, Objects.requireNonNull(result.version()), message))
+                .raw('\n');
+        beginResponse.run();
+        return exchange.write(held.view());
+    }
+
+    private void added(AddOutput.Added line) throws IOException {
+        AddOutput.Added previous = last;
+        last = line;
+        if (previous != null) {
+            held.value(json -> held.records().added(json, previous, false, Map.of()))
+                    .raw('\n');
+            if (held.size() >= MAX_HELD_BYTES
+                    || isSilentFor(exchange.isCommitted() ? FLUSH_INTERVAL : StorageWait.KEEP_ALIVE)) {
+                flush();
+            }
+        }
+    }
+
+    /** The blank lines keep proxies from ending the response, and reveal a dead client. */
+    private PublishProgress awaitSwitch(Cursor<PublishProgress> reports) throws IOException {
+        exchange.onStop(() -> isStopped = true);
+        while (!isStopped) {
+            PublishProgress report = Objects.requireNonNull(reports.next());
+            exchange.auditTarget(report.cid().toString());
+            if (report.switched()) {
+                return report;
+            }
+            if (isSilentFor(StorageWait.KEEP_ALIVE)) {
+                held.raw('\n');
+                flush();
+            }
+        }
+        throw new ClusterException(
+                ErrorCode.UNAVAILABLE, "the name was not changed, because the API is stopping; try again");
+    }
+
+    private boolean isSilentFor(Duration time) {
+        return executors.nanoTime() - sentNanos >= time.toNanos();
+    }
+
+    private void flush() throws IOException {
+        beginResponse.run();
+        try {
+            Replies.await(exchange.write(held.view()));
+        } finally {
+            held.clear();
+            sentNanos = executors.nanoTime();
+        }
+    }
+}

@@ -1,0 +1,311 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.names.pins;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.model.names.PublishProgress;
+import org.pinion.names.common.store.NameOptions;
+import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.SourceSequences;
+import org.pinion.names.common.store.VersionDetails;
+import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionPolicy;
+import org.pinion.names.common.switching.DurationParameters;
+import org.pinion.names.common.switching.EmptyContent;
+import org.pinion.names.common.switching.SwitchRules;
+import org.pinion.names.common.switching.VersionQuota;
+import org.pinion.names.common.switching.VersionSwitch;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.stored.StorageStatus;
+import org.pinion.toolkit.internal.VersionedAdder;
+import org.pinion.toolkit.text.ReportTexts;
+
+/**
+ * One run that gives a name a new version, from before its upload until its switch. Of runs that overlap, the first to switch wins and
+ * the others fail, so that no success is undone at once. For one thread; blocks.
+ */
+final class Replacement implements SwitchRules, Cursor<PublishProgress> {
+    private static final Duration DEFAULT_WAIT = Duration.ofHours(24);
+
+    /** How long stored content waits for an older attempt, so that two peers do not switch at the same moment. */
+    private static final Duration MAX_YIELD = Duration.ofSeconds(5);
+
+    private static final int CONFLICT = 409;
+
+    private final PinNamesModule module;
+    private final Executors executors;
+    private final PinName name;
+    private final VersionedAdder.Options options;
+    private final Duration timeout;
+    private final Instant started;
+    private final VersionHistory before;
+    private final Takeover takeover;
+
+    private OptionalLong origin = OptionalLong.empty();
+    private OptionalLong storedNanos = OptionalLong.empty();
+    private List<Cid> released = List.of();
+    private @Nullable Running running;
+
+    private record Running(PublishAttempt attempt, VersionSwitch change) {}
+
+    /** Refuses what can be refused before the upload, and changes nothing. */
+    Replacement(PinNamesModule module, Caller caller, PinName name, VersionedAdder.Options options) {
+        this.module = module;
+        this.name = name;
+        this.options = options;
+        executors = module.switches().executors();
+        module.terms().checkMayChange(caller);
+        if (options.keep() < 0 || options.keep() > VersionPolicy.MAX_KEEP) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "keep is " + options.keep() + "; it must be from 1 to " + VersionPolicy.MAX_KEEP);
+        }
+        timeout = waitTimeout(options.waitTimeout());
+        started = module.now().truncatedTo(ChronoUnit.MILLIS);
+        before = module.store().read(name.key());
+        PinNamespace.INSTANCE.checkCapacity(module.store(), name);
+        takeover = new Takeover(module, name, before);
+        if (present().isEmpty()) {
+            module.plainPins().checkOneMore(name.user());
+        }
+    }
+
+    private static Duration waitTimeout(String text) {
+        try {
+            return text.isEmpty() ? DEFAULT_WAIT : DurationParameters.waitTimeout(text);
+        } catch (IllegalArgumentException e) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private VersionHistory history() {
+        return module.store().get(name.key());
+    }
+
+    /** What the name stands for now, newest first. */
+    List<Pin> present() {
+        return Stream.concat(history().keptVersions().stream().map(NameVersion::pin), takeover.pins().stream())
+                .toList();
+    }
+
+    private int keep(VersionHistory history) {
+        if (options.keep() > 0) {
+            return options.keep();
+        }
+        return history.live().isEmpty() ? 1 : history.policy().orElseThrow().keep();
+    }
+
+    private List<Cid> releasedBy(@Nullable Cid next, VersionHistory history) {
+        int keep = keep(history);
+        return Stream.concat(
+                        history.displacedBy(keep).stream().map(NameVersion::cid),
+                        takeover.releasedBy(next, keep).stream())
+                .toList();
+    }
+
+    /** The quota for content whose CID is not known yet. */
+    Optional<VersionQuota.Budget> uploadBudget() {
+        return module.switches().quota().budget(name.user(), releasedBy(null, history()));
+    }
+
+    /** Begins to switch back to an earlier version. */
+    void beginRollback(NameVersion target, PinOptions terms) {
+        origin = OptionalLong.of(target.origin());
+        begin(Pin.of(target.cid(), terms), false);
+    }
+
+    /**
+     * Records the attempt. The cursor can be read afterwards.
+     *
+     * @param isEmpty whether the upload has shown that the content is empty, which its CID does not always
+     */
+    void begin(Pin content, boolean isEmpty) {
+        Cid cid = content.cid();
+        VersionHistory history = history();
+        if (!options.allowsEmpty() && (isEmpty || EmptyContent.isEmpty(cid))) {
+            EmptyContent.requireNothingReplaced(
+                    name.quoted(), cid, present().stream().map(Pin::cid).toList(), "--allow-empty");
+        }
+        if (!history.kept().contains(cid) && releasedBy(cid, history).isEmpty()) {
+            module.plainPins().checkOneMore(name.user());
+        }
+        Instant now = module.now().truncatedTo(ChronoUnit.MILLIS);
+        VersionPolicy policy = new VersionPolicy(keep(history), Duration.ZERO, content.options());
+        PublishAttempt attempt = PublishAttempt.start(
+                        executors.random(), cid, now, now.plus(timeout), name.user(), policy, SourceSequences.NONE)
+                .ownedBy(name.user());
+        VersionSwitch.Request request =
+                new VersionSwitch.Request(name.key(), name.quoted(), attempt, content.allocations());
+        running = new Running(attempt, new VersionSwitch(module.switches(), request, this));
+    }
+
+    /** Pins the content at once, on the peers to which an add has just sent its blocks. */
+    void claim(Pin added) {
+        try {
+            module.pins().claimAdded(name.key(), running().attempt, added);
+        } catch (ClusterException e) {
+            throw running().change.abandon(e);
+        }
+    }
+
+    private Running running() {
+        return Objects.requireNonNull(running);
+    }
+
+    @Override
+    public Optional<VersionQuota.Budget> budget(VersionHistory history, PublishAttempt attempt) {
+        return module.switches().quota().budget(name.user(), releasedBy(attempt.cid(), history));
+    }
+
+    @Override
+    public boolean allows(StorageStatus copies, Duration timeLeft, BooleanSupplier isCancelled) {
+        PublishAttempt attempt = running().attempt;
+        VersionHistory history = module.store().read(name.key());
+        checkMaySwitch(history, attempt);
+        if (copies.hasFailed()) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE, attempt.cid() + " has " + copies + "; remove the cause and try again");
+        }
+        if (!copies.isStored()) {
+            return false;
+        }
+        storedNanos = OptionalLong.of(storedNanos.orElse(executors.nanoTime()));
+        return executors.nanoTime() - storedNanos.getAsLong() >= MAX_YIELD.toNanos()
+                || history.running(module.now()).stream()
+                        .noneMatch(other -> PublishAttempt.OLDEST_FIRST.compare(other, attempt) < 0);
+    }
+
+    private void checkMaySwitch(VersionHistory history, PublishAttempt attempt) {
+        if (history.ends().containsKey(attempt.claimId())) {
+            throw new HttpStatusException(CONFLICT, attempt.cid() + " was unpinned during this run; try again");
+        }
+        // A version that was made before this run has only arrived late.
+        Optional<NameVersion> rival = history.live()
+                .filter(live -> !live.cid().equals(attempt.cid())
+                        && !live.time().isBefore(started)
+                        && !Takeover.isAdopted(live))
+                .filter(live ->
+                        before.versions().stream().noneMatch(known -> known.id().equals(live.id())));
+        if (rival.isPresent()) {
+            throw overtaken(rival.get());
+        }
+    }
+
+    private HttpStatusException overtaken(NameVersion winner) {
+        return new HttpStatusException(
+                CONFLICT,
+                "a concurrent run has overtaken this one, and " + name.quoted() + " is now " + winner.cid()
+                        + "; run the command again to replace that");
+    }
+
+    @Override
+    public NameVersion commit(PublishAttempt attempt) {
+        return module.locks().call(name.key(), () -> {
+            checkMaySwitch(module.store().read(name.key()), attempt);
+            // The number is read again, because this peer may have lacked the history when the run began.
+            int keep = keep(history());
+            List<Cid> earlier = present().stream().map(Pin::cid).distinct().toList();
+            takeover.run(keep);
+            VersionHistory history = history();
+            long sequence = history.nextSequence(module.now(), module.self());
+            NameVersion version = attempt.succeeded(sequence, origin.orElse(sequence), module.now())
+                    .withPolicy(new VersionPolicy(
+                            keep, Duration.ZERO, attempt.policy().terms()))
+                    .withDetails(new VersionDetails(history.nextNumber(), NameOptions.OFF));
+            module.store().put(name.key(), version);
+            List<Cid> kept = history().kept();
+            released = earlier.stream().filter(cid -> !kept.contains(cid)).toList();
+            return version;
+        });
+    }
+
+    @Override
+    public @Nullable PublishProgress next() {
+        VersionSwitch.Progress progress = running().change.next();
+        if (progress == null) {
+            return null;
+        }
+        NameVersion version = progress.switched().orElse(null);
+        if (version == null) {
+            return report(progress, progress.copies().toString(), null);
+        }
+        Optional<NameVersion> winner = module.store()
+                .read(name.key())
+                .live()
+                .filter(live -> !live.cid().equals(version.cid()));
+        if (winner.isPresent()) {
+            throw overtaken(winner.get());
+        }
+        released.forEach(module.pins()::reconcile);
+        String label = Objects.requireNonNull(version.details()).label();
+        return report(
+                progress,
+                name.quoted() + " is now " + version.cid() + " (" + label + "), which has " + progress.copies()
+                        + releasedText(),
+                label);
+    }
+
+    private String releasedText() {
+        return released.isEmpty()
+                ? ""
+                : "; released "
+                        + ReportTexts.firstOf(
+                                released.stream().map(Cid::toString).toList(), 3);
+    }
+
+    private PublishProgress report(VersionSwitch.Progress progress, String message, @Nullable String label) {
+        return new PublishProgress(
+                name.text(),
+                running().attempt.cid(),
+                progress.switched().isPresent(),
+                progress.copies().complete(),
+                progress.copies().required(),
+                message,
+                /* path= */ null,
+                /* sequence= */ null,
+                progress.warning().isEmpty() ? null : progress.warning(),
+                label,
+                /* link= */ null);
+    }
+
+    /** Ends the wait of a run that has begun. Any thread. */
+    void cancel() {
+        running().change.cancel();
+    }
+
+    @Override
+    public void close() {
+        if (running != null) {
+            running.change.close();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.toolkit.internal;
+
+import java.util.concurrent.CompletionStage;
+import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.cluster.Pinset;
+
+/** Ends the operator's claim on a pin, where an unpin would end those of all owners. Threads and errors are those of {@link Pinset}. */
+@ProviderType
+public interface OperatorPins {
+    /** Does nothing unless the operator's own pin has that name. The pin goes if it has no other owner. */
+    CompletionStage<Boolean> release(Cid cid, String name);
+}
