@@ -183,6 +183,10 @@ final class RandomRun {
                     membership::change,
                     faults::interrupt,
                     disks::change);
+        } else if (random.nextInt(6) == 0) {
+            // Names meet the other owners of their content.
+            kinds = List.of(
+                    this::replace, this::replace, this::replace, this::operatorClaims, this::userClaims, oneOf(kinds));
         }
         faults.beginObserving();
         int longPause = random.nextInt(STEPS * 10);
