@@ -18,12 +18,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.shredzone.acme4j.toolbox.JSON;
 
 /** A peer of the last release beside one of this release: they answer each other's queries, and the shared jobs get done. */
 final class MixedReleasesScenario {
@@ -70,6 +74,36 @@ final class MixedReleasesScenario {
             current.ctl("peers", "resume", controller).expectSuccess();
             admin.require(current, "DELETE", "/webhooks/ci");
         }
+        checkNightlyJob(old, current);
+    }
+
+    /** At the older peer the client unpins. The newer one takes that pin over, and the older one holds a version of which it knows nothing. */
+    private void checkNightlyJob(TestPeer old, TestPeer current) throws IOException {
+        Path file = current.folder().resolve("nightly.txt");
+        int night = 0;
+        for (TestPeer peer : List.of(old, old, current)) {
+            Files.writeString(file, "night " + ++night);
+            String cid = peer.ctl(
+                            "add",
+                            "-Q",
+                            "--name",
+                            "nightly",
+                            "--replace",
+                            "--replication-min",
+                            "-1",
+                            "--replication-max",
+                            "-1",
+                            file.toString())
+                    .expectSuccess()
+                    .strip();
+            for (TestPeer asked : List.of(old, current)) {
+                await("only " + cid + " has the name", () -> {
+                    String pins = admin.require(asked, "GET", "/allocations?name=nightly");
+                    return pins.contains(cid) && pins.lines().count() == 1 ? "" : pins;
+                });
+            }
+        }
+        assertThat(old.ctl("cat", "nightly").expectSuccess()).isEqualTo("night 3");
     }
 
     private void await(String what, Await.Condition condition) {
