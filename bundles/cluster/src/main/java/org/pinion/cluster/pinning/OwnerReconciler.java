@@ -13,7 +13,6 @@
  */
 package org.pinion.cluster.pinning;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -47,9 +46,6 @@ import org.slf4j.LoggerFactory;
 /** Makes one pin agree with its owners: strengthens, weakens, removes or recreates it. Any thread but event loops. */
 final class OwnerReconciler {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
-
-    /** Offsets of clocks are estimated from pings, and err towards too little. */
-    private static final Duration CLOCK_ERROR = Duration.ofMinutes(1);
 
     private final Executors executors;
     private final Part<ClusterConfig> config;
@@ -96,12 +92,9 @@ final class OwnerReconciler {
                         >= 2 * config.get().settings().monitorPingInterval().toNanos();
     }
 
-    /** Whether some member's clock may have reached a time. A peer of IPFS Cluster expires pins by its own clock alone. */
-    boolean mayHaveReached(Instant time) {
-        return !hasListened()
-                || clock.latest()
-                        .filter(latest -> latest.plus(CLOCK_ERROR).isBefore(time))
-                        .isEmpty();
+    /** The time on the member's clock that is furthest ahead. Empty as {@link #agreedTime} is. */
+    Optional<Instant> latestTime() {
+        return hasListened() ? clock.latest() : Optional.empty();
     }
 
     /** The agreed time is never later than this peer's, so most pins are decided without it. */

@@ -14,7 +14,6 @@
 package org.pinion.cluster.pinning;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,14 +24,8 @@ import org.pinion.cluster.owners.Ownership;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.consensus.Quorum;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
-import org.pinion.spi.owner.PinOwner;
-import org.pinion.spi.part.Part;
-import org.pinion.spi.state.UnpinHolds;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -58,8 +51,8 @@ final class OwnerReviewJob implements PinsetListener {
     private static final int MAX_DUE = 50_000;
 
     private final Executors executors;
-    private final Part<Quorum> quorum;
-    private final Part<Datastore> store;
+    private final UnpinnedOwners unpinned;
+    private final RemovedPinsJob removals;
     private final PinWriter pins;
     private final OwnerReconciler reconciler;
     private final ExpiryJobs expiry;
@@ -76,8 +69,8 @@ final class OwnerReviewJob implements PinsetListener {
 
     OwnerReviewJob(LocalPeer peer, PinWriter pins, OwnerReconciler reconciler, ExpiryJobs expiry) {
         executors = peer.executors();
-        quorum = peer.part(Quorum.class);
-        store = peer.part(Datastore.class);
+        unpinned = new UnpinnedOwners(peer, pins.sources(), reconciler);
+        removals = new RemovedPinsJob(peer, pins);
         this.pins = pins;
         this.reconciler = reconciler;
         this.expiry = expiry;
@@ -89,6 +82,7 @@ final class OwnerReviewJob implements PinsetListener {
     }
 
     void peerReady() {
+        removals.wake();
         job.wake();
     }
 
@@ -109,6 +103,9 @@ final class OwnerReviewJob implements PinsetListener {
     public void unpinned(Pin pin) {
         if (mayBeShared(pin)) {
             plan(pin.cid(), Duration.ZERO, pin);
+        }
+        if (OwnerMarks.isMarked(pin)) {
+            removals.wake();
         }
     }
 
@@ -170,29 +167,37 @@ final class OwnerReviewJob implements PinsetListener {
             return Next.IDLE;
         }
         Pin stored = ownership.stored();
-        Pin removed = review.removed;
-        Duration left = delay(ownership, removed != null)
+        Duration age = Duration.ofNanos(executors.nanoTime() - review.sinceNanos);
+        Duration left = delay(ownership, review.removed != null)
                 .plus(run.isMine(cid.bytes()) ? Duration.ZERO : JobRun.TAKEOVER)
-                .minusNanos(executors.nanoTime() - review.sinceNanos);
+                .minus(age);
         if (left.compareTo(Duration.ZERO) > 0) {
             return Next.after(left);
         }
-        if (stored != null
-                && !reconciler.mayRemove()
+        if (stored == null) {
+            return reviewMissing(ownership, review.removed, age);
+        }
+        if (!reconciler.mayRemove()
                 && (ownership.isEmpty() || stored.isExpired(executors.clock().instant()))) {
             return Next.after(ARRIVAL);
         }
-        if (stored != null) {
-            BlockingWaits.awaitWrite(
-                    ownership.restored() ? reconciler.completeRestore(ownership) : reconciler.adjust(cid));
-        } else if (removed != null) {
-            endRemovedOwners(ownership, removed);
-            BlockingWaits.awaitWrite(reconciler.recreate(cid, removed.allocations()));
-        } else if (reconciler.agreedTime().isPresent()) {
-            BlockingWaits.awaitWrite(reconciler.recreate(cid, List.of()));
-        } else {
+        BlockingWaits.awaitWrite(ownership.restored() ? reconciler.completeRestore(ownership) : reconciler.adjust(cid));
+        return Next.IDLE;
+    }
+
+    /** Owners without a pin either end or get it back. */
+    private Next reviewMissing(Ownership ownership, @Nullable Pin notified, Duration age) {
+        if (notified == null && reconciler.agreedTime().isEmpty()) {
             return Next.after(ARRIVAL);
         }
+        Pin removed = notified != null
+                ? notified
+                : unpinned.removedPin(ownership.cid()).orElse(null);
+        if (removed != null && !unpinned.end(ownership, removed, age, notified != null)) {
+            return Next.after(age.compareTo(ARRIVAL) < 0 ? SETTLE : ARRIVAL);
+        }
+        BlockingWaits.awaitWrite(
+                reconciler.recreate(ownership.cid(), removed == null ? List.of() : removed.allocations()));
         return Next.IDLE;
     }
 
@@ -202,40 +207,5 @@ final class OwnerReviewJob implements PinsetListener {
             return SETTLE;
         }
         return !wasRemoved ? ARRIVAL : ownership.protection().isPresent() ? Duration.ZERO : SETTLE.multipliedBy(2);
-    }
-
-    /** A peer of IPFS Cluster unpins as an operator, but ends no owner. Raft has no such members, so there the records decide alone. */
-    private void endRemovedOwners(Ownership ownership, Pin removed) {
-        if (quorum.now() != null || UnpinHolds.of(store.get(), removed.cid()) != UnpinHolds.Hold.NONE) {
-            return;
-        }
-        List<OwnerId> listed = OwnerMarks.of(removed).listed();
-        // That peer's unpin and its removal of an expired pin look the same, and an expiry must not end a longer claim.
-        Instant expiry = removed.options().expireAt();
-        Instant expired = expiry != null && reconciler.mayHaveReached(expiry) ? expiry : null;
-        pins.sources()
-                .end(
-                        removed.cid(),
-                        ownership.owners().stream()
-                                .filter(owner -> owner.protection().isEmpty())
-                                .filter(owner -> expired == null || !outlasts(owner, expired))
-                                .map(PinOwner::id)
-                                .filter(id -> isCovered(id, listed))
-                                .toList());
-    }
-
-    private static boolean outlasts(PinOwner owner, Instant time) {
-        Instant end = owner.terms().expireAt();
-        return end == null || end.getEpochSecond() > time.getEpochSecond();
-    }
-
-    /** Whether a pin was written for an owner: it lists it, or its list is full of higher IDs. */
-    private static boolean isCovered(OwnerId owner, List<OwnerId> listed) {
-        return listed.contains(owner)
-                || listed.stream()
-                                .filter(other -> other.kind().equals(owner.kind())
-                                        && other.id().compareTo(owner.id()) > 0)
-                                .count()
-                        >= OwnerMarks.MAX_LISTED;
     }
 }

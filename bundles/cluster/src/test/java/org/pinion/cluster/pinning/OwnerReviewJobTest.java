@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,9 +25,13 @@ import org.pinion.cluster.common.FakeOwners;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.testkit.fakes.Stubs;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.state.PinCodec;
 import org.pinion.toolkit.internal.JobAssignment;
 import org.pinion.toolkit.internal.ManagedJob;
 import org.pinion.toolkit.job.JobRun;
@@ -45,6 +50,8 @@ class OwnerReviewJobTest {
 
     @BeforeEach
     void anOwnerLacksItsPin() {
+        fakes.services.put(Datastore.class, new TrackerFakes.Store());
+        fakes.services.put(PinCodec.class, Stubs.stub(PinCodec.class, Map.of()));
         source.live.put("1", Fakes.pin(1, -1, -1).options());
         PinningModule pinning = new PinningModule(fakes.peer, fakes.writer, fakes.placement(), () -> List.of(source));
         pinning.register(new Registrations(fakes.services.context()));

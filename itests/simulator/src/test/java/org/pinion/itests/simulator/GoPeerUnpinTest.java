@@ -18,8 +18,10 @@ import static org.pinion.itests.simulator.SimulatedCluster.await;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +32,9 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.state.PinCodec;
+import org.pinion.toolkit.internal.OwnerLookup;
+import org.pinion.toolkit.internal.RemovedPins;
 
 /** A peer of IPFS Cluster replaces a user's pin, and removes it before a Pinion peer has restored its marks. */
 class GoPeerUnpinTest {
@@ -49,11 +54,17 @@ class GoPeerUnpinTest {
     }
 
     private void pinAndRemoveAtAGoPeer(Instant expiry) {
+        pinAndRemoveAtAGoPeer(expiry, () -> {});
+    }
+
+    private void pinAndRemoveAtAGoPeer(Instant expiry, Runnable afterwards) {
         SimulatedPeer peer = cluster.peer(0);
         Pin plain = Pin.of(CID, EVERYWHERE.toBuilder().expireAt(expiry).build());
         await(peer.get(Consensus.class).logPin(plain.withTimestamp(cluster.now())));
         cluster.run(Duration.ofMillis(1_100));
         ((SimulatedCrdt) peer.process().consensus).unpinAtGoPeer(CID);
+        cluster.run(Duration.ofMillis(100));
+        afterwards.run();
         cluster.run(Duration.ofMinutes(3));
     }
 
@@ -62,7 +73,135 @@ class GoPeerUnpinTest {
     void anUnpinEndsTheRequest(boolean withExpiry) {
         pinAndRemoveAtAGoPeer(withExpiry ? cluster.in(MONTH) : null);
 
+        assertEnded();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnpinEndsTheRequestAlthoughAllPeersRestart(boolean withExpiry) {
+        pinAndRemoveAtAGoPeer(withExpiry ? cluster.in(MONTH) : null, this::restartAll);
+
+        assertEnded();
+    }
+
+    @Test
+    void anExpiryEndsNoRequestAlthoughAllPeersRestart() {
+        pinAndRemoveAtAGoPeer(cluster.in(Duration.ofSeconds(1)), this::restartAll);
+
+        assertPinnedForGood();
+    }
+
+    @Test
+    void aPeerThatHearsNoOtherClockWaitsForOne() {
+        stopAllButTheFirst();
+        pinAndRemoveAtAGoPeer(cluster.in(MONTH));
+        cluster.peers.subList(1, 3).forEach(SimulatedPeer::start);
+        cluster.settle();
+
+        assertEnded();
+    }
+
+    @Test
+    void aPeerThatNeverHearsAnotherClockKeepsTheRequest() {
+        stopAllButTheFirst();
+        pinAndRemoveAtAGoPeer(cluster.in(MONTH));
+        cluster.run(Duration.ofMinutes(3));
+
+        assertThat(cluster.peer(0).pin(CID)).isPresent();
+    }
+
+    @Test
+    void anUnpinEndsTheRequestOnceItsBundleRuns() {
+        cluster.peers.forEach(peer -> peer.process().stop(Feature.REQUESTS));
+        pinAndRemoveAtAGoPeer(null);
+        cluster.peers.forEach(peer -> peer.process().start(Feature.REQUESTS));
+        cluster.run(Duration.ofMinutes(3));
+
+        assertEnded();
+    }
+
+    @Test
+    void anUnpinThatIsWithheldForAnAbsentMemberIsNotUndone() {
+        cluster.peer(2).kill();
+        cluster.peer(1).start();
+        cluster.settle();
+        pinAndRemoveAtAGoPeer(null, cluster.peer(0)::start);
+        assertThat(cluster.peer(1).node.copies).contains(CID);
+        restartAll();
+        cluster.run(Duration.ofMinutes(3));
+
+        assertEnded();
+    }
+
+    @Test
+    void anUnpinEndsTheRequestsOfAllConcurrentVersions() {
+        cluster.pinLog.hold();
+        cluster.recordLog.hold();
+        cluster.peer(1).as(Caller.user("bob", Role.OWN, "")).pin(Pin.of(CID, EVERYWHERE));
+        cluster.peer(2).as(Caller.user("carol", Role.OWN, "")).pin(Pin.of(CID, EVERYWHERE));
+        cluster.pinLog.release();
+        cluster.recordLog.release();
+        cluster.run(Duration.ofMillis(200));
+        ((SimulatedCrdt) cluster.peer(0).process().consensus).unpinAtGoPeer(CID);
+        cluster.run(Duration.ofMinutes(3));
+
+        assertEnded();
+    }
+
+    @Test
+    void aRestartedPeerEndsNoRequestWhosePinWasRestoredMeanwhile() {
+        List<Pin> backup = cluster.peer(0).operator().list();
+        pinAndRemoveAtAGoPeer(null, () -> {
+            cluster.peer(2).kill();
+            cluster.peer(0).operator().importPins(backup, false);
+        });
+        cluster.partition(2);
+        cluster.peer(2).start();
+        cluster.run(Duration.ofMinutes(3));
+        cluster.partition();
+        cluster.settle();
+
+        assertPinnedForGood();
+    }
+
+    @Test
+    void aRemovalIsForgottenOnceItsOwnersHaveEnded() {
+        pinAndRemoveAtAGoPeer(null, () -> assertThat(cluster.peers).allMatch(GoPeerUnpinTest::remembersRemoval));
+
+        assertThat(cluster.peers).noneMatch(GoPeerUnpinTest::remembersRemoval);
+    }
+
+    @Test
+    @Tag("slow")
+    void aRemovalIsForgottenAfterAnHourWithoutTheBundleOfItsOwners() {
+        stopAllButTheFirst();
+        cluster.peer(0).process().stop(Feature.REQUESTS);
+        pinAndRemoveAtAGoPeer(null);
+        assertThat(cluster.peer(0)).matches(GoPeerUnpinTest::remembersRemoval);
+        cluster.run(Duration.ofHours(1));
+
+        assertThat(remembersRemoval(cluster.peer(0))).isFalse();
+    }
+
+    private static boolean remembersRemoval(SimulatedPeer peer) {
+        return RemovedPins.get(peer.disk, peer.get(PinCodec.class), CID).isPresent();
+    }
+
+    private void restartAll() {
+        cluster.peers.forEach(SimulatedPeer::start);
+    }
+
+    private void stopAllButTheFirst() {
+        cluster.peers.subList(1, 3).forEach(SimulatedPeer::kill);
+        cluster.settle();
+    }
+
+    private void assertEnded() {
         assertThat(cluster.peers).allMatch(peer -> peer.pin(CID).isEmpty());
+        assertThat(cluster.peers)
+                .allMatch(peer -> peer.get(OwnerLookup.class)
+                        .ownersOf(CID)
+                        .equals(new OwnerLookup.Owners(false, List.of(), List.of())));
     }
 
     @Test

@@ -27,10 +27,12 @@ import org.pinion.consensus.crdt.store.StoredSet;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
 import org.pinion.spi.state.UnpinHolds;
+import org.pinion.toolkit.internal.RemovedPins;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,6 +135,9 @@ final class PinUpdates {
             } else {
                 writer.put(batch, pin);
             }
+            if (OwnerMarks.isMarked(pin)) {
+                RemovedPins.clear(batch, cid);
+            }
             changes.add(new PinChange(pin, true));
         }
     }
@@ -159,6 +164,7 @@ final class PinUpdates {
         }
         Optional<Pin> old = pins.get(cid).map(pin -> versions.withHiddenOwners(key, pin));
         writer.remove(batch, cid);
+        old.filter(OwnerMarks::isMarked).ifPresent(pin -> RemovedPins.add(batch, pin, codec));
         if (mode == Mode.CATCHING_UP) {
             old.ifPresent(pin -> UnpinHolds.defer(batch, pin, codec));
         } else {

@@ -82,21 +82,19 @@ final class VersionedPins {
     }
 
     /**
-     * Returns a pin that is being removed, marked with the owners of its other versions. A peer of IPFS Cluster writes pins without marks,
-     * and its unpin has to end those owners nevertheless.
+     * Returns a pin that is being removed, marked with the owners of its other versions. A peer of IPFS Cluster writes pins without marks
+     * and merges no concurrent versions, and its unpin has to end those owners nevertheless.
      */
     Pin withHiddenOwners(SetKey key, Pin stored) {
-        if (OwnerMarks.isMarked(stored)) {
-            return stored;
-        }
-
+        OwnerMarks marks = OwnerMarks.of(stored);
         PinTerms terms = PinTerms.of(stored.options());
         List<OwnerId> owners = versions(stored, frontier(key)).all().stream()
                 .flatMap(version -> OwnerMarks.of(version).listed().stream())
                 .toList();
-        return owners.isEmpty()
+        return marks.listed().containsAll(owners)
                 ? stored
-                : new OwnerMarks(owners, stored, false).applyTo(stored, any -> terms, owner -> "");
+                : new OwnerMarks(owners, marks.operators(), marks.restored())
+                        .applyTo(stored, any -> terms, owner -> OwnerMarks.queueOf(stored));
     }
 
     /** Adds a change for each of the keys that has concurrent versions. Call it after their batch is written. */
