@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /**
@@ -75,6 +77,8 @@ final class OwnerModel {
         boolean named;
         /** Whether the pin may list a version whose record was lost with its peer. A missing record never removes a pin. */
         boolean mayLackRecord;
+
+        Command latest;
     }
 
     /** A command, from its start until all peers know its effect. */
@@ -158,6 +162,7 @@ final class OwnerModel {
             }
         }
         unsettled.add(command);
+        cids.forEach(cid -> subjects.get(cid).latest = command);
         return command;
     }
 
@@ -339,6 +344,35 @@ final class OwnerModel {
 
     private static boolean isPinned(SimulatedPeer peer, Cid cid) {
         return peer.node.pins.get(cid) == IpfsPinStatus.RECURSIVE;
+    }
+
+    /** Returns the promise that a write breaks, of those that all members know. A move only copies the terms that it finds. */
+    Optional<String> brokenPromise(PinWrite write) {
+        Pin pin = write.pin();
+        if (write.intent() == PinWrite.Intent.MOVE || write.intent() == PinWrite.Intent.REMOVE) {
+            return Optional.empty();
+        }
+        Subject subject = subjects.get(pin.cid());
+        int copies = pin.isEverywhere() ? EVERYWHERE : pin.options().replicationMin();
+        return subject.stored.keySet().stream()
+                .filter(owner -> {
+                    Promise promise = subject.may.get(owner);
+                    return !mayBeRefused(subject, owner)
+                            && promise.until.isAfter(cluster.now())
+                            && (copies < Math.min(subject.stored.get(owner), promise.copies)
+                                    || (promise.recursive && pin.maxDepth() == 0)
+                                    || pin.isExpired(promise.until));
+                })
+                .findFirst()
+                .map(owner -> "misses the terms of " + owner + ", " + subject.may.get(owner));
+    }
+
+    /** Whether a command is the latest for its content and has met no other, and no name may need that content. */
+    boolean decidesAlone(Command command) {
+        return command.alone
+                && command.cids.stream()
+                        .map(subjects::get)
+                        .allMatch(subject -> subject.latest == command && !subject.named);
     }
 
     /** No deletion may leave fewer copies than an owner has asked for. */

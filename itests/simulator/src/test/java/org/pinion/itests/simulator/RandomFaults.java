@@ -81,6 +81,11 @@ final class RandomFaults {
         }
     }
 
+    /** Restarts the peers that run. */
+    void restartAll() {
+        cluster.peers.stream().filter(SimulatedPeer::isUp).forEach(this::restart);
+    }
+
     private void stayAway(SimulatedPeer peer) {
         absentUntil.put(peer, step + random.nextInt(20));
         apply(peer + " is killed and stays away", peer::kill);

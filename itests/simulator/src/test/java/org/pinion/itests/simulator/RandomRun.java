@@ -48,6 +48,8 @@ import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.placement.ReplicaController;
 
@@ -93,6 +95,8 @@ final class RandomRun {
     private final RandomDisks disks;
     private final RandomRevocations revocations;
     private final ClusterInvariants invariants;
+    private final AllocationInvariants allocations;
+    private final GoUnpinInvariant goUnpins;
     private final int peers;
 
     /** The highest replication factor of the run. So many members always remain. */
@@ -117,6 +121,9 @@ final class RandomRun {
         invariants = new ClusterInvariants(cluster, CIDS);
         waits = new RandomWaits(cluster, this::log);
         versions = new RandomVersions(cluster, model, CIDS);
+        allocations = new AllocationInvariants(cluster, CIDS, membership::isLeaving);
+        goUnpins = new GoUnpinInvariant(cluster, model);
+        cluster.writeCheck = this::checkWrite;
         policy = new RandomPolicy(cluster, this::log);
         inAMonth = cluster.in(MONTH);
     }
@@ -230,10 +237,22 @@ final class RandomRun {
         });
         inFlight.keySet().removeIf(OwnerModel.Command::isOver);
         faults.observe();
+        allocations.observe();
+        goUnpins.observe();
         membership.check();
         model.check();
         invariants.check();
         revocations.check();
+    }
+
+    private Optional<String> checkWrite(SimulatedPeer writer, PinWrite write) {
+        Optional<String> fault = allocations.fault(writer, write);
+        if (membership.isLeaving(writer) || cluster.former.contains(writer)) {
+            return Optional.empty();
+        }
+        return membership.isBehind(writer)
+                ? fault
+                : fault.or(() -> model.brokenPromise(write)).or(() -> goUnpins.fault(write));
     }
 
     private void awaitHealing() {
@@ -464,22 +483,12 @@ final class RandomRun {
         if (cluster.mode == SimulatedCluster.Mode.RAFT) {
             return;
         }
-        if (random.nextInt(3) == 0) {
-            Cid gone = cid;
-            BooleanSupplier endsRequests = isKnownAsUnpin(peer.pin(cid));
-            // The other peers end the requests, or give a version its pin back, within this time.
-            start(
-                    peer,
-                    "operator unpins at a Go peer " + number(cid),
-                    model.end(
-                            List.of(cid),
-                            any -> true,
-                            owner -> endsRequests.getAsBoolean() ? !owner.equals(NAME) : owner.equals(OPERATOR)),
-                    () -> {
-                        ((SimulatedCrdt) peer.process().consensus).unpinAtGoPeer(gone);
-                        cluster.run(Duration.ofSeconds(20));
-                    });
-        } else {
+        int choice = random.nextInt(3);
+        if (choice < 2 && random.nextBoolean()) {
+            userClaims(peer);
+            advance(Duration.ofMillis(200));
+        }
+        if (choice > 0 && peer.isUp() && !membership.isRemoved(peer)) {
             Pin plain = Pin.of(
                     cid,
                     randomPin(false).options().toBuilder().replication(-1, -1).build());
@@ -491,9 +500,39 @@ final class RandomRun {
                     OwnerModel.Force.REPLACES,
                     pin -> await(peer.get(Consensus.class).logPin(pin.withTimestamp(peer.now()))));
         }
+        if (choice == 1) {
+            // The unpin comes before or after the other peers have restored the marks.
+            advance(Duration.ofMillis(random.nextInt(3_000)));
+        }
+        if (choice < 2 && peer.isUp() && !membership.isRemoved(peer)) {
+            unpinAtGoPeer(peer, cid);
+        }
     }
 
-    /** The removal of a pin that a Go peer has given an expiry ends no request, unless the clocks show that it came too early for that. */
+    private void unpinAtGoPeer(SimulatedPeer peer, Cid gone) {
+        boolean isShared = peer.process().consensus.read(gone).all().stream().anyMatch(OwnerMarks::isMarked);
+        BooleanSupplier endsRequests = isKnownAsUnpin(peer.pin(gone));
+        OwnerModel.Command command = model.end(
+                List.of(gone),
+                any -> true,
+                owner -> endsRequests.getAsBoolean() ? !owner.equals(NAME) : owner.equals(OPERATOR));
+        start(peer, "operator unpins at a Go peer " + number(gone), command, () -> {
+            SimulatedCrdt crdt = (SimulatedCrdt) peer.process().consensus;
+            PinVersions removed = crdt.read(gone);
+            crdt.unpinAtGoPeer(gone);
+            goUnpins.unpinned(command, removed);
+            // The other peers end the requests, or give a version its pin back, within this time.
+            cluster.run(Duration.ofSeconds(20));
+        });
+        if (isShared && model.decidesAlone(command) && random.nextBoolean()) {
+            // The next command for this content would otherwise come before any peer misses the pin.
+            advance(Duration.ofMillis(random.nextInt(4_000)));
+            faults.restartAll();
+            advance(Duration.ofMinutes(1));
+        }
+    }
+
+    /** Whether the peers can tell an unpin from an expiry at once. Otherwise they wait, which {@link GoUnpinInvariant} checks. */
     private BooleanSupplier isKnownAsUnpin(Optional<Pin> removed) {
         Instant now = cluster.now();
         Instant expiry = removed.filter(pin -> !OwnerMarks.isMarked(pin))

@@ -29,9 +29,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -41,6 +43,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Folders;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.state.JsonOfflineState;
@@ -86,6 +89,9 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** Whether the peers that start afterwards run the checks behind {@link ClusterHealth}. */
     public boolean checksHealth;
+
+    /** Returns what is wrong with a conditional write. The test fails if the consensus accepts such a write. */
+    BiFunction<SimulatedPeer, PinWrite, Optional<String>> writeCheck = (writer, write) -> Optional.empty();
 
     final EventLoop loop;
     final Path folder;

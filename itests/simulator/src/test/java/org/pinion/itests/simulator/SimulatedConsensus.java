@@ -13,8 +13,10 @@
  */
 package org.pinion.itests.simulator;
 
+import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +27,7 @@ import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
@@ -34,6 +37,7 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.InlinePermit;
+import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.state.PinStateComponent;
@@ -74,7 +78,37 @@ abstract class SimulatedConsensus extends StoredRecords
     @Override
     public CompletionStage<Boolean> write(PinWrite write) {
         peer.pinWrites++;
-        return after(peer.beforePinWrite, () -> log(write));
+        return after(peer.beforePinWrite, () -> logChecked(write));
+    }
+
+    private CompletionStage<Boolean> logChecked(PinWrite write) {
+        Optional<String> fault = cluster.writeCheck.apply(peer, write);
+        return log(write).thenApply(accepted -> {
+            if (accepted && fault.isPresent()) {
+                String text = String.format(
+                        Locale.ROOT,
+                        "at %.3f, the %s write of content %d by %s %s: from %s to %s",
+                        cluster.loop.nanos() / 1e9,
+                        write.intent(),
+                        TrackerFakes.number(write.pin().cid()),
+                        peer,
+                        fault.get(),
+                        describe(write.read().stored()),
+                        describe(write.pin()));
+                // The writer would catch an error that is thrown here.
+                cluster.loop.schedule(Duration.ZERO, () -> {
+                    throw new AssertionError(text);
+                });
+            }
+            return accepted;
+        });
+    }
+
+    private String describe(Pin pin) {
+        return pin == null
+                ? "no pin"
+                : pin.allocations().stream().map(cluster::peer).toList() + " " + PinTerms.of(pin.options()) + " "
+                        + pin.options().mode();
     }
 
     @Override

@@ -46,6 +46,8 @@ public final class SimulatedContent {
 
     /** Called when a peer asks its node for the status of a pin. */
     BiConsumer<SimulatedPeer, Cid> onCheck = (peer, cid) -> {};
+    /** Called before a node unpins content or fails to pin it. */
+    BiConsumer<SimulatedPeer, Cid> beforeLoss = (peer, cid) -> {};
 
     private final Map<Cid, List<PbLink>> folders = new HashMap<>();
     private final SimulatedCluster cluster;

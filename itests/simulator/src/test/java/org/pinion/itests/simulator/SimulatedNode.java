@@ -136,6 +136,7 @@ public final class SimulatedNode
             } else if (error.isEmpty() && peer.cluster.now().isBefore(deadline)) {
                 fetch(pin, done, deadline);
             } else {
+                content.beforeLoss.accept(peer, pin.cid());
                 done.completeExceptionally(
                         new ClusterException(ErrorCode.INTERNAL, error.isEmpty() ? "timeout" : error));
             }
@@ -158,6 +159,9 @@ public final class SimulatedNode
     @Override
     public CompletableFuture<Void> unpin(Cid cid) {
         return respond(() -> {
+            if (pins.containsKey(cid)) {
+                content.beforeLoss.accept(peer, cid);
+            }
             if (pins.remove(cid) != null
                     && copies.remove(cid)
                     && !peer.isOutsider
