@@ -134,10 +134,11 @@ public final class PinMover {
      */
     CompletionStage<Optional<MovePlan>> move(
             Pin stored, List<PeerId> targets, int required, Map<PeerId, CopyState> states) {
+        boolean keepsAll = !targets.containsAll(stored.allocations()) && survey.mayNeedMore(stored);
         MovePlan plan = MovePlan.of(
                 stored.allocations(),
                 targets,
-                Math.max(required, ReplicaSurvey.required(stored)),
+                keepsAll ? Integer.MAX_VALUE : Math.max(required, ReplicaSurvey.required(stored)),
                 states,
                 MovePlan.UNLESS_FAILED);
         return replace(stored, plan.allocations()).thenApply(stands -> stands ? Optional.of(plan) : Optional.empty());

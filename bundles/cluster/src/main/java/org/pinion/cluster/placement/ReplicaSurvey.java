@@ -27,9 +27,12 @@ import java.util.concurrent.CompletionStage;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.ConditionalConsensus;
+import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.placement.CopyState;
@@ -45,6 +48,8 @@ final class ReplicaSurvey implements ReplicaCheck {
     private final Executors executors;
     private final Part<Monitor> monitor;
     private final Part<MemberAgreement> agreement;
+    private final Part<Consensus> consensus;
+    private final Part<PinOwners> owners;
     private final CopyRequests requests;
 
     ReplicaSurvey(LocalPeer peer) {
@@ -52,6 +57,8 @@ final class ReplicaSurvey implements ReplicaCheck {
         executors = peer.executors();
         monitor = peer.part(Monitor.class);
         agreement = peer.part(MemberAgreement.class);
+        consensus = peer.part(Consensus.class);
+        owners = peer.part(PinOwners.class);
         requests = new CopyRequests(peer);
     }
 
@@ -65,13 +72,27 @@ final class ReplicaSurvey implements ReplicaCheck {
         return Math.max(1, pin.options().replicationMin());
     }
 
+    /**
+     * Whether a concurrent version asks for more copies, and the pin has not been adjusted to its owners yet. No copy may go until that
+     * review, which this call requests. It may block on the disk.
+     */
+    boolean mayNeedMore(Pin pin) {
+        if (!(consensus.now() instanceof ConditionalConsensus conditional)
+                || conditional.read(pin.cid()).all().stream()
+                        .noneMatch(version -> version.isEverywhere() || required(version) > required(pin))) {
+            return false;
+        }
+        PinOwners reviewer = owners.now();
+        return reviewer == null || !reviewer.review(pin.cid());
+    }
+
     @Override
     public CompletionStage<Boolean> isReplicated(Pin pin) {
         List<PeerId> others = pin.allocations().stream()
                 .filter(peer -> !peer.equals(self) && isAlive(peer))
                 .toList();
         // A removed peer may have lowered the minimum, or moved the copies to itself.
-        if (others.size() < required(pin) || !MemberAgreement.allowsDeletion(agreement.now())) {
+        if (others.size() < required(pin) || !MemberAgreement.allowsDeletion(agreement.now()) || mayNeedMore(pin)) {
             return CompletableFuture.completedFuture(false);
         }
         return ask(pin, others).thenApply(survey -> survey.complete(others) >= required(pin));
