@@ -18,6 +18,7 @@ import org.pinion.ipfsconnector.embedded.gc.LeaseRelease;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
@@ -28,6 +29,7 @@ import org.pinion.toolkit.internal.BlockLeaseProtocol.Retain;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retained;
 import org.pinion.toolkit.internal.ContentRecipients;
 import org.pinion.toolkit.job.Job;
+import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.query.Queries;
@@ -47,7 +49,7 @@ final class BlockLeaseService implements AutoCloseable {
         this.guards = guards;
         recipients = parts.of(ContentRecipients.class);
         expiry =
-                Job.define("ipfs.leases", JobScope.EVERY_PEER, parts, executors).build(run -> expire());
+                Job.define("ipfs.leases", JobScope.EVERY_PEER, parts, executors).build(this::expire);
         expiry.wakeAfter(EXPIRY_INTERVAL);
         LeaseRelease release = new LeaseRelease(parts);
         Queries queries = new Queries(parts);
@@ -69,11 +71,16 @@ final class BlockLeaseService implements AutoCloseable {
                 .retain(request.lease(), request.blocks(), cid -> !allowed || denylist.blocks(cid));
     }
 
-    private Next expire() {
+    private Next expire(JobRun run) {
         NodeRepo repo = repos.now();
         if (repo != null) {
             repo.blocks().leases().expire();
-            repo.blocks().pendingPins().saveAges();
+            try {
+                repo.blocks().pendingPins().saveAges();
+            } catch (ClusterException refused) {
+                // The runner's backoff would delay the expiry, which a full disk needs most.
+                run.partlyFailed(refused);
+            }
         }
         return Next.after(EXPIRY_INTERVAL);
     }

@@ -39,8 +39,8 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.internal.BlockLeaseProtocol;
 
 /**
- * Protects the blocks of completed adds from garbage collection until their pin arrives through the cluster, for at
- * most an hour. The rows survive a restart, which restarts the hour, because the pin may be in the pin set without
+ * Protects the blocks of completed adds from garbage collection until their pin arrives through the cluster, for
+ * an hour. The rows survive a restart, which restarts the hour, because the pin may be in the pin set without
  * having reached this node. Each block has one row with the number of the last add that wrote it. A pin therefore
  * releases the blocks of its own and earlier adds, but not those that it shares with a later add.
  *
@@ -331,9 +331,7 @@ public final class PendingPinHolds {
                     .putLong(ended)
                     .putLong(MAX_AGE_NANOS);
             adds.forEach(some -> ages.putLong(some.upTo()).putLong(MAX_AGE_NANOS - (some.deadlineNanos() - now)));
-            datastore.write(
-                    new WriteBatch(Purpose.MAKING_ROOM).put(Space.NODE, NodeRows.ADD_AGES, ages.array()),
-                    Durability.LATER);
+            write(new WriteBatch(Purpose.MAKING_ROOM).put(Space.NODE, NodeRows.ADD_AGES, ages.array()));
             savedExpiredUpTo = ended;
         } finally {
             lock.unlock();
