@@ -25,8 +25,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +92,7 @@ class FollowTest {
                     .doesNotContain("IPFS daemon");
             Files.writeString(
                     folder.resolve("followed").resolve(CLUSTER).resolve("local.json"),
-                    "{\"ipfs_connector\": {\"embedded\": {\"listen_multiaddresses\": [\"/ip4/127.0.0.1/tcp/0\"]}}}");
+                    "{\"ipfs_connector\": {\"embedded\": {\"storage_max\": \"2MB\", \"listen_multiaddresses\": [\"/ip4/127.0.0.1/tcp/0\"]}}}");
             try (ForeignProcess running = run()) {
                 Path socket = folder.resolve("followed").resolve(CLUSTER).resolve("api-socket");
                 // An earlier "list" would open the store itself, and the start would find the folder locked.
@@ -104,6 +106,7 @@ class FollowTest {
                         Map.of(), folder, "ipfs-cluster-ctl", "--host", "/unix" + socket, "pin", "rm", cid);
                 assertThat(refused.out()).contains("this peer is configured to be in follower mode");
                 assertOnlyTheVolunteerCollectsGarbage(peer, socket, running);
+                assertAFullVolunteerFailsNoNightlyJob(peer, running);
                 running.kill();
             }
 
@@ -134,6 +137,40 @@ class FollowTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    private void assertAFullVolunteerFailsNoNightlyJob(TestPeer owner, ForeignProcess running) throws IOException {
+        Path file = folder.resolve("backup.bin");
+        byte[] bytes = new byte[3_000_000];
+        List<String> versions = new ArrayList<>();
+        for (int night = 0; night < 2; night++) {
+            new Random(night).nextBytes(bytes);
+            Files.write(file, bytes);
+            versions.add(owner.ctl("add", "-Q", "--name", "nightly", "--replace", file.toString())
+                    .expectSuccess()
+                    .strip());
+        }
+        String last = versions.get(1);
+        Await.until(
+                "the follower is full",
+                LIMIT,
+                () -> owner.ctl("status", last).out().contains("disk full") ? "" : "not yet",
+                running::log);
+        owner.ctl("pin", "add", "--wait", "--merge", last).expectSuccess();
+        assertThat(owner.ctl("pin", "ls").expectSuccess()).contains(last).doesNotContain(versions.get(0));
+
+        owner.ctl("ipfs", "gc").expectSuccess();
+        Path restored = folder.resolve("restored.bin");
+        owner.ctl("get", "-o", restored.toString(), last).expectSuccess();
+        assertThat(restored).hasBinaryContent(bytes);
+
+        owner.ctl("versions", "rm", "nightly").expectSuccess();
+        owner.ctl("pin", "rm", last).expectSuccess();
+        Await.until(
+                "the follower has dropped the backup",
+                LIMIT,
+                () -> follow(CLUSTER, "list").out().contains(last) ? "not yet" : "",
+                running::log);
     }
 
     private void assertOnlyTheVolunteerCollectsGarbage(TestPeer owner, Path socket, ForeignProcess running)
