@@ -238,6 +238,7 @@ final class AddRoutes {
             }
             Cid root = chosen.add(source, params, output);
             exchange.auditTarget(root.toString());
+            WaitParameters.finishUpload(exchange);
             return root;
         }
 

@@ -13,6 +13,7 @@
  */
 package org.pinion.api.restapi;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class WaitParameters {
                     ApiSchema.STRING,
                     "With wait, when to give up, such as 90s; 30m by default and 24h at most. The pin stays (Pinion)"));
 
+    private static final int MAX_EPILOGUE_BYTES = 4096;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(30);
     private static final Duration MAX_TIMEOUT = Duration.ofHours(24);
 
@@ -49,6 +51,13 @@ final class WaitParameters {
         }
         exchange.header(WAITS, "true");
         return timeout(exchange.request().parameter("wait-timeout"));
+    }
+
+    /** Reads past the last part of an upload that waits. Behind a proxy, the server sends nothing before it has seen the body's end. */
+    static void finishUpload(Exchange exchange) throws IOException {
+        if (PinParameters.bool(exchange.request(), "wait", false)) {
+            var unused = exchange.body().readNBytes(MAX_EPILOGUE_BYTES);
+        }
     }
 
     private static Duration timeout(String text) {

@@ -64,7 +64,13 @@ class StorageRoutesTest {
     private Socket begin(String target) throws IOException {
         Socket socket = new Socket("127.0.0.1", api.port());
         socket.setSoTimeout(30_000);
-        socket.getOutputStream().write(post(target).getBytes(UTF_8));
+        // As from a proxy that streams the body.
+        String[] parts = post(target).split("\r\n\r\n", 2);
+        String request = parts[1].isEmpty()
+                ? post(target)
+                : parts[0].replaceFirst("Content-Length: \\d+", "Via: 1.1 proxy\r\nTransfer-Encoding: chunked")
+                        + "\r\n\r\n" + Integer.toHexString(parts[1].length()) + "\r\n" + parts[1] + "\r\n0\r\n\r\n";
+        socket.getOutputStream().write(request.getBytes(UTF_8));
         return socket;
     }
 
