@@ -85,8 +85,9 @@ final class ContentWatch {
             } else {
                 report(copies.update(pin, peers));
             }
-        } catch (ClusterException e) {
-            mailbox.put(blocked(peers, e.getMessage(), false), true);
+        } catch (RuntimeException e) {
+            // One unreadable pin must not keep the other watches from their update.
+            mailbox.put(blocked(peers, ClusterException.of(e).getMessage(), false), true);
         }
     }
 

@@ -28,6 +28,9 @@ final class HolderWatch {
     /** Covers lost notifications and restarts of the holder, and renews the subscription. */
     private static final Duration SAFETY_NET = Duration.ofSeconds(10);
 
+    /** A tracker announces a failure a moment before its status shows it. */
+    private static final Duration SECOND_LOOK = Duration.ofSeconds(1);
+
     /** An error this young probably belongs to the caller's request. It still gets this long to give way to a new attempt. */
     private static final Duration RECENT_ERROR = Duration.ofSeconds(3);
 
@@ -78,6 +81,7 @@ final class HolderWatch {
         if (phase == Phase.CLOSED) {
             return;
         }
+        boolean isNews = !next.equals(report);
         report = next;
         reportNanos = context.nanoTime();
         if (first == null && !next.equals(HolderReport.NONE)) {
@@ -85,15 +89,18 @@ final class HolderWatch {
             Duration grace = ageMillis < RECENT_ERROR.toMillis() ? RECENT_ERROR : OLD_ERROR_GRACE;
             first = new FirstReport(next.failedAt(), reportNanos + grace.toNanos());
         }
-        timer = context.lane().schedule(phase == Phase.OUTDATED ? Duration.ZERO : pauseAfter(next), this::ask);
+        timer = context.lane().schedule(phase == Phase.OUTDATED ? Duration.ZERO : pauseAfter(next, isNews), this::ask);
         phase = Phase.IDLE;
         changed.run();
     }
 
-    private Duration pauseAfter(HolderReport last) {
+    private Duration pauseAfter(HolderReport last, boolean isNews) {
         // This peer refuses the notifications of a holder that it does not trust.
         if (!(last.notifies() && holder.trusted()) && !copy().isComplete()) {
             return POLLING.after(++polls);
+        }
+        if (isNews && last.copyState().isInProgress()) {
+            return SECOND_LOOK;
         }
         return last.failedAt() != 0 && !hasFailed(last) ? RECENT_ERROR : SAFETY_NET;
     }

@@ -36,9 +36,10 @@ public final class StorageRule {
      * The peers at one moment.
      *
      * @param unheard the members without a ping for which this peer has not listened long enough to call them offline
+     * @param longOffline the peers that have been offline for so long that waiting for them has failed
      * @param nodeDown the peers whose pings say that their IPFS node does not respond
      */
-    record PeerView(MembershipSnapshot members, Set<PeerId> unheard, Set<PeerId> nodeDown) {
+    record PeerView(MembershipSnapshot members, Set<PeerId> unheard, Set<PeerId> longOffline, Set<PeerId> nodeDown) {
         boolean mayBeOnline(MemberState peer) {
             return peer.online() || unheard.contains(peer.peer());
         }
@@ -46,6 +47,7 @@ public final class StorageRule {
         boolean isSameAs(PeerView other) {
             return members.peers().equals(other.members.peers())
                     && unheard.equals(other.unheard)
+                    && longOffline.equals(other.longOffline)
                     && nodeDown.equals(other.nodeDown);
         }
     }
@@ -121,7 +123,8 @@ public final class StorageRule {
             return new HeldCopy(CopyState.UNKNOWN, peer.contentRefusal(), false);
         }
         if (!peers.mayBeOnline(peer)) {
-            return new HeldCopy(CopyState.UNKNOWN, "offline", false);
+            return new HeldCopy(
+                    CopyState.UNKNOWN, "offline", peers.longOffline().contains(peer.peer()));
         }
         HeldCopy copy = reports.getOrDefault(peer.peer(), HeldCopy.UNKNOWN);
         return peers.nodeDown().contains(peer.peer()) && !copy.isComplete()

@@ -14,6 +14,7 @@
 package org.pinion.cluster.stored;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;
 import org.pinion.toolkit.query.Queries;
@@ -44,6 +46,9 @@ final class StorageWatcher {
 
     /** How often all watches are updated without an event, which asks no holder. The listeners go at the first sweep without a watch. */
     private static final Duration SWEEP = Duration.ofSeconds(5);
+
+    /** Time enough for a holder to restart, or for a repair to replace it. */
+    private static final Duration MAX_OFFLINE = Duration.ofMinutes(15);
 
     private final Lane lane;
     private final WatchContext context;
@@ -164,13 +169,20 @@ final class StorageWatcher {
         return due;
     }
 
-    private static PeerView view(MembershipSnapshot snapshot, PeerNames heard) {
+    private PeerView view(MembershipSnapshot snapshot, PeerNames heard) {
+        Instant longAgo = context.local().executors().clock().instant().minus(MAX_OFFLINE);
         return new PeerView(
                 snapshot,
                 // A member whose first ping has arrived since the snapshot is among them too.
                 heard.members().stream()
                         .filter(peer -> !snapshot.of(peer).online()
                                 && heard.offlineSince(peer).isEmpty())
+                        .collect(Collectors.toSet()),
+                snapshot.peers().stream()
+                        .map(MemberState::peer)
+                        .filter(peer -> heard.offlineSince(peer)
+                                .filter(longAgo::isAfter)
+                                .isPresent())
                         .collect(Collectors.toSet()),
                 heard.live().stream()
                         .filter(peer -> !peer.ipfsUp())

@@ -192,7 +192,8 @@ class KubernetesTest {
                 until_true see_each_other
                 last=$(peer 2 ipfs-cluster-ctl id | sed -n '1s/ .*//p')
                 cid=$(peer 2 bash -c "echo hello | ipfs-cluster-ctl add -Q --local --wait --rmin 1 --rmax 1 --allocations $last -")
-                peer 0 ipfs-cluster-ctl pin ls "$cid" | grep "$last" >&2
+                listed() { peer 0 ipfs-cluster-ctl pin ls "$cid" | grep "$last" >&2; }
+                until_true listed
                 kubernetes/scale-down.sh 2 >&2
                 until_true ready 2
                 peer 0 ipfs-cluster-ctl pin ls "$cid" | grep --invert-match "$last" >&2

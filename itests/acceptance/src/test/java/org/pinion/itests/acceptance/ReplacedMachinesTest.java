@@ -352,7 +352,7 @@ class ReplacedMachinesTest {
     }
 
     private void addNotes(TestPeer peer) throws IOException {
-        // Not with --wait, which fails while a restored pin is still allocated to a lost machine too.
+        // Not with --wait, which can stall while a restored pin is still allocated to a lost machine too.
         notes = NodeContent.add(peer.with("CLUSTER_TOKEN", alice.token()), "alice's notes");
         for (TestPeer member : members) {
             await(member.name() + " has pinned the notes", () -> {
