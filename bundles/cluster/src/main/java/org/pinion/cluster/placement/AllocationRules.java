@@ -105,13 +105,15 @@ final class AllocationRules {
         int wanted = request.max - valid.size();
         if (!request.rulesChanged) {
             if (wanted < 0) {
-                return List.copyOf(GroupSpread.pick(request.rules, List.of(), valid, request.max));
+                List<PeerId> kept = peers.membersFirst(valid, List.of(), request.preferred, request.min);
+                return List.copyOf(GroupSpread.pick(request.rules, List.of(), kept, request.max));
             }
             if (needed <= 0 && permitted.size() == request.current.size()) {
                 return request.current;
             }
         }
-        List<PeerId> ranked = rank(request, peers, allocator, valid);
+        List<PeerId> ranked =
+                peers.membersFirst(rank(request, peers, allocator, valid), valid, request.preferred, request.min);
         if (ranked.size() < needed) {
             throw new ClusterException(
                     ErrorCode.NOT_ENOUGH_PEERS,

@@ -19,9 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
+import org.pinion.spi.Pin;
 import org.pinion.spi.placement.AllocationFilter;
 
 /**
@@ -31,12 +34,14 @@ import org.pinion.spi.placement.AllocationFilter;
  * @param full the peers without free space
  * @param filters the current filters for new copies
  * @param exclusion why a peer is no candidate, as words that follow its name
+ * @param counts whether a peer's copy counts when a caller waits until a pin is stored
  */
 record Candidates(
         Map<PeerId, Map<String, Metric>> metrics,
         Set<PeerId> full,
         Supplier<List<AllocationFilter>> filters,
-        Function<PeerId, String> exclusion) {
+        Function<PeerId, String> exclusion,
+        Predicate<PeerId> counts) {
 
     /** Why a peer is no candidate, or why a filter refuses it. */
     Optional<String> refusal(PeerId peer, long bytes) {
@@ -62,5 +67,35 @@ record Candidates(
             }
         }
         return known;
+    }
+
+    /**
+     * Moves as many members to the front of a ranking as the holders lack for the minimum, so that no wait depends on a follower.
+     *
+     * @param preferred the peers that the user asked for, which stay in front
+     */
+    List<PeerId> membersFirst(List<PeerId> ranked, List<PeerId> holders, Set<PeerId> preferred, int minimum) {
+        if (ranked.stream().allMatch(counts)) {
+            return ranked;
+        }
+        List<PeerId> first = ranked.stream().filter(preferred::contains).toList();
+        long lacking = minimum
+                - Stream.concat(holders.stream(), first.stream()).filter(counts).count();
+        List<PeerId> members = ranked.stream()
+                .filter(peer -> counts.test(peer) && !first.contains(peer) && !full.contains(peer))
+                .limit(Math.max(0, lacking))
+                .toList();
+        return Stream.of(first, members, ranked)
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
+    /** False if a move would hand a part of the minimum from a member to a follower. */
+    boolean keepsMinimumOnMembers(Pin pin, PeerId source, PeerId target) {
+        return counts.test(target)
+                || !counts.test(source)
+                || pin.allocations().stream().filter(counts).count()
+                        > pin.options().replicationMin();
     }
 }

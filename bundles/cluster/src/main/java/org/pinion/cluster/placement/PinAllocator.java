@@ -30,6 +30,7 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.heartbeat.ComponentSwaps;
 import org.pinion.cluster.heartbeat.FullPeers;
+import org.pinion.cluster.stored.StorageRule;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -52,6 +53,8 @@ import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.ContentRecipients;
 import org.pinion.toolkit.internal.CopyCosts;
+import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.MembershipSnapshot;
 
 /** Chooses the peers for a pin: gathers the candidates and their metrics, and lets the allocator rank them. Any thread. */
 public final class PinAllocator implements Placement {
@@ -67,6 +70,7 @@ public final class PinAllocator implements Placement {
     private final ComponentSwaps swaps;
     private final FullPeers fullPeers;
     private final RuleLookup rules;
+    private final Part<Members> membership;
     private final Part<PinSizes> sizes;
     private final Part<PeerSpaces> spaces;
     private final Part<CopyCosts> costs;
@@ -91,6 +95,7 @@ public final class PinAllocator implements Placement {
         swaps = new ComponentSwaps(peer);
         fullPeers = new FullPeers(peer);
         rules = new RuleLookup(peer);
+        membership = peer.part(Members.class);
         sizes = peer.part(PinSizes.class);
         spaces = peer.part(PeerSpaces.class);
         costs = peer.part(CopyCosts.class);
@@ -266,8 +271,14 @@ public final class PinAllocator implements Placement {
     }
 
     private Candidates gather(Set<PeerId> avoid, ClusterSettings settings) {
+        Members known = membership.now();
+        MembershipSnapshot roles = known == null ? null : known.snapshot();
         return new Candidates(
-                candidates(avoid, settings), fullPeers.full(), filters, peer -> exclusion(peer, settings));
+                candidates(avoid, settings),
+                fullPeers.full(),
+                filters,
+                peer -> exclusion(peer, settings),
+                peer -> roles == null || StorageRule.counts(roles.of(peer)));
     }
 
     /** The peers that may be allocated a pin now, with the metrics that the allocator needs. */

@@ -70,6 +70,7 @@ final class SnapshotPlacementView implements PlacementView {
     public boolean permitsMove(Pin pin, PeerId source, PeerId target) {
         PlacementConstraint constraint = rules.apply(pin);
         return constraint.verdict(target).refusal() == null
+                && candidates.keepsMinimumOnMembers(pin, source, target)
                 && GroupSpread.survivesMove(constraint, pin.allocations(), source, target);
     }
 
@@ -95,6 +96,8 @@ final class SnapshotPlacementView implements PlacementView {
         }
         List<PeerId> ranked = allocator.allocate(
                 new AllocationRequest(pin.cid(), preferred, open, holders), candidates.metricsOf(holders));
-        return List.copyOf(GroupSpread.pick(constraint, holders, ranked, count));
+        List<PeerId> ordered =
+                candidates.membersFirst(ranked, holders, Set.of(), pin.options().replicationMin());
+        return List.copyOf(GroupSpread.pick(constraint, holders, ordered, count));
     }
 }

@@ -101,7 +101,7 @@ class AllocationRulesTest {
                 .forEach(number -> metrics.put(peer(number), Map.of("freespace", metric("freespace", number))));
         AllocationRules.Request request = new AllocationRules.Request(
                 cid(1), min, max, current, preferred, peer -> 0, PlacementConstraint.NONE, false);
-        Candidates candidates = new Candidates(metrics, Set.of(), List::of, peer -> "is offline");
+        Candidates candidates = new Candidates(metrics, Set.of(), List::of, peer -> "is offline", peer -> true);
         return AllocationRules.allocate(request, candidates, new Fakes.ByWeight(), () -> "What they lack.");
     }
 

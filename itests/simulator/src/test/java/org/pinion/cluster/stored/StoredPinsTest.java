@@ -19,6 +19,7 @@ import static org.pinion.itests.simulator.SimulatedCluster.await;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -42,6 +43,8 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.placement.Placement;
+import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StoredPins;
@@ -160,6 +163,39 @@ class StoredPinsTest {
         storedWithin(7);
 
         assertThat(cluster.content.holders(CID)).containsExactly(2, 3);
+    }
+
+    @Test
+    void theMinimumLandsOnMembersThoughFollowersHaveMoreSpace() {
+        start(Mode.CRDT, 2, 2);
+        peer(2).node.capacityBytes *= 3;
+        peer(3).node.capacityBytes *= 2;
+        peer(2).node.failure = "unplugged";
+        cluster.settle();
+
+        Pin pin = peer(0).operator().pin(pin(2, 3));
+
+        assertThat(pin.allocations()).containsExactlyInAnyOrder(peer(0).id, peer(1).id, peer(2).id);
+        assertThat(storedWithin(1)).hasToString("2 of 2 required copies");
+        PlacementView view = peer(0).get(Placement.class).view();
+        assertThat(view.choose(pin, List.of(peer(0).id), Set.of(), 1, 0)).containsExactly(peer(1).id);
+        assertThat(view.permitsMove(pin, peer(0).id, peer(3).id)).isFalse();
+        assertThat(view.permitsMove(pin, peer(2).id, peer(3).id)).isTrue();
+        PinOptions chosen = pin(1, 1).options().toBuilder()
+                .userAllocations(List.of(peer(3).id))
+                .build();
+        assertThat(peer(0).operator().pin(Pin.of(TrackerFakes.cid(2), chosen)).allocations())
+                .containsExactly(peer(3).id);
+    }
+
+    @Test
+    void aHolderThatStaysOfflineFailsTheWaitInTheEnd() {
+        start(Mode.CRDT, 2, 0);
+        peer(1).kill();
+        peer(0).write(on(1, 1));
+
+        assertThatThrownBy(() -> storedWithin(600)).hasMessageContainingAll("after 600s", "peer1 (offline)");
+        assertThatThrownBy(() -> storedWithin(600)).hasMessageContainingAll("is not stored: ", "peer1 (offline)");
     }
 
     @Test
