@@ -19,21 +19,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
-import org.pinion.cluster.heartbeat.ClusterBoundary;
+import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.MemberProfile;
-import org.pinion.cluster.heartbeat.PingValue;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Metric;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.NamedCluster;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
-import org.pinion.toolkit.internal.TrustTables;
 
 /** Reports members through which somebody could change pins without a role: see the two {@link ProblemCodes}. Any thread. */
 final class AccessBypassCheck implements ProblemSource {
@@ -44,9 +41,8 @@ final class AccessBypassCheck implements ProblemSource {
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<NamedCluster> named;
-    private final Part<TrustPolicy> trust;
     private final Part<ApiAuthentication> authentication;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots members;
     private final LastingProblem notEnforced;
     private final LastingProblem followersTrusted;
 
@@ -54,9 +50,8 @@ final class AccessBypassCheck implements ProblemSource {
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         named = peer.part(NamedCluster.class);
-        trust = peer.part(TrustPolicy.class);
         authentication = peer.part(ApiAuthentication.class);
-        boundary = new ClusterBoundary(peer);
+        members = MemberSnapshots.of(peer);
         notEnforced = new LastingProblem(ProblemCodes.ROLES_NOT_ENFORCED, Duration.ZERO, executors);
         followersTrusted = new LastingProblem(ProblemCodes.FOLLOWERS_TRUSTED, Duration.ZERO, executors);
     }
@@ -64,26 +59,26 @@ final class AccessBypassCheck implements ProblemSource {
     @Override
     public List<Problem> problems() {
         ClusterConfig config = this.config.now();
-        TrustPolicy trust = this.trust.now();
-        if (config == null || trust == null || config.settings().followerMode()) {
+        ClusterMembership now = members.snapshot();
+        if (config == null || !now.knowsTrust() || config.settings().followerMode()) {
             notEnforced.look(null);
             return followersTrusted.look(null);
         }
         ApiAuthentication authentication = this.authentication.now();
         boolean hasUsers = authentication != null && authentication.isInUse();
         // Only CRDT has a named cluster, and a list of trusted peers.
-        boolean trustsAll = named.now() != null && TrustTables.trustsEverybody(trust);
+        boolean trustsAll = named.now() != null && now.trustsEverybody();
         List<PeerId> open = new ArrayList<>();
         List<PeerId> followers = new ArrayList<>();
-        for (Metric ping : hasUsers || trustsAll ? boundary.otherLiveMembers() : List.<Metric>of()) {
-            MemberProfile profile = PingValue.parse(ping.value()).profile();
+        for (PeerId peer : now.othersOnline()) {
+            MemberProfile profile = now.lastPing(peer).profile();
             if (trustsAll && profile.role() == MemberProfile.Role.FOLLOWER) {
-                followers.add(ping.peer());
+                followers.add(peer);
             } else if (hasUsers
                     && !profile.authenticates()
-                    && !ping.value().isEmpty()
-                    && trust.isTrusted(ping.peer())) {
-                open.add(ping.peer());
+                    && now.hasPinged(peer)
+                    && now.of(peer).trusted()) {
+                open.add(peer);
             }
         }
         List<Problem> problems =

@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.placement.AllocationEligibility;
+import org.pinion.cluster.heartbeat.ClusterMembership;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.allocator.Allocator;
@@ -30,6 +30,7 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.MemberState;
 
 /** Finds live members that get no new pins because one of their metrics is missing. Not thread-safe. */
 final class MissingMetrics {
@@ -40,7 +41,7 @@ final class MissingMetrics {
     private final Part<Monitor> monitor;
     private final Part<Allocator> allocator;
     private final Part<ClusterConfig> config;
-    private final AllocationEligibility eligibility;
+    private final MemberSnapshots members;
     private final Map<PeerId, Long> sinceNanos = new HashMap<>();
 
     MissingMetrics(LocalPeer peer) {
@@ -48,7 +49,7 @@ final class MissingMetrics {
         monitor = peer.part(Monitor.class);
         allocator = peer.part(Allocator.class);
         config = peer.part(ClusterConfig.class);
-        eligibility = new AllocationEligibility(peer);
+        members = MemberSnapshots.of(peer);
     }
 
     /** The members that have lacked a metric for longer than the grace period, each with the text of the problem. */
@@ -71,10 +72,12 @@ final class MissingMetrics {
         if (monitor == null || allocator == null || config == null) {
             return missing;
         }
-        Predicate<PeerId> allowed = eligibility.filter(config.settings());
-        List<PeerId> living = monitor.latest("ping").stream()
-                .map(Metric::peer)
-                .filter(allowed)
+        ClusterMembership now = members.snapshot();
+        List<PeerId> living = now.peers().stream()
+                .map(MemberState::peer)
+                .filter(peer -> now.isPinging(peer)
+                        && now.allocationRefusal(peer, config.settings().pinOnly())
+                                .isEmpty())
                 .toList();
         for (String name : allocator.metrics()) {
             Set<PeerId> measured =

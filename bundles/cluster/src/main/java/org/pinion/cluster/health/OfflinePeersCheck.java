@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.config.ClusterConfig;
@@ -51,7 +52,8 @@ final class OfflinePeersCheck {
         Map<PeerId, Instant> since = new TreeMap<>();
         MemberList list = members.now();
         if (list != null) {
-            Stream.concat(list.current().stream(), list.remembered().stream().filter(list::wasHeard))
+            ClusterMembership now = list.snapshot();
+            Stream.concat(now.current().stream(), now.remembered().stream().filter(list::wasHeard))
                     .filter(peer -> !hasLeft(peer))
                     .forEach(peer -> list.offlineSince(peer).ifPresent(when -> since.put(peer, when)));
         }

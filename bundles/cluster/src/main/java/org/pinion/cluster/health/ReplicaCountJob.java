@@ -23,20 +23,18 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.copies.PinsetDigests;
-import org.pinion.cluster.heartbeat.ClusterBoundary;
+import org.pinion.cluster.heartbeat.ClusterMembership;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
@@ -70,10 +68,8 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
     private final LocalPeer peer;
     private final Job job;
     private final Part<ClusterConfig> config;
-    private final Part<Monitor> monitor;
-    private final Part<TrustPolicy> trust;
     private final Part<PinState> state;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots members;
     private final PinsetDigests digests;
     private final LastingProblem problem;
     private volatile boolean due = true;
@@ -98,10 +94,8 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
         executors = peer.executors();
         this.peer = peer;
         config = peer.part(ClusterConfig.class);
-        monitor = peer.part(Monitor.class);
-        trust = peer.part(TrustPolicy.class);
         state = peer.part(PinState.class);
-        boundary = new ClusterBoundary(peer);
+        members = MemberSnapshots.of(peer);
         digests = new PinsetDigests(peer);
         problem = new LastingProblem(ProblemCodes.TOO_FEW_COPIES, Duration.ZERO, executors);
         nextNanos = executors.nanoTime();
@@ -129,20 +123,15 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
      */
     void countIfDue(Set<ProblemDebouncer.ProblemKey> knownProblems) {
         ClusterConfig config = this.config.now();
-        Monitor monitor = this.monitor.now();
-        TrustPolicy trust = this.trust.now();
+        ClusterMembership now = members.snapshot();
         PinState state = this.state.now();
         // A peer pings once it is ready; until then it may not know the members.
-        if (config == null
-                || monitor == null
-                || trust == null
-                || state == null
-                || monitor.latest("ping", self).isEmpty()) {
+        if (config == null || !now.knowsTrust() || state == null || !now.isPinging(self)) {
             return;
         }
         digests.sample();
         ClusterSettings settings = config.settings();
-        if (begin(members(trust, settings).live(), knownProblems, settings)) {
+        if (begin(members(now, settings).live(), knownProblems, settings)) {
             job.wake();
         }
     }
@@ -152,7 +141,7 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
         long began = executors.nanoTime();
         Duration idle = Duration.ZERO;
         try {
-            idle = count(run, members(trust.get(), settings), settings);
+            idle = count(run, members(members.withTrust(Set.of()), settings), settings);
         } catch (RuntimeException e) {
             // The next attempt waits for the pause and for settled members, like any other count.
             due = true;
@@ -167,14 +156,15 @@ final class ReplicaCountJob implements PinsetListener, ProblemSource, FigureSour
     }
 
     /** This peer comes first because asking it is cheapest. A follower asks nobody else, since nobody has to trust it. */
-    private ReplicaCensus.Members members(TrustPolicy trust, ClusterSettings settings) {
-        List<PeerId> others =
-                boundary.otherLiveMembers().stream().map(Metric::peer).toList();
+    private ReplicaCensus.Members members(ClusterMembership now, ClusterSettings settings) {
+        Set<PeerId> others = now.othersOnline();
         Set<PeerId> all = new LinkedHashSet<>(List.of(self));
-        others.stream().filter(trust::isTrusted).forEach(all::add);
+        others.stream().filter(other -> now.of(other).trusted()).forEach(all::add);
         all.addAll(others);
         return new ReplicaCensus.Members(
-                all, settings.followerMode() ? Set.copyOf(others) : Set.of(), trust::isTrusted);
+                all,
+                settings.followerMode() ? Set.copyOf(others) : Set.of(),
+                other -> now.of(other).trusted());
     }
 
     private synchronized boolean begin(

@@ -24,17 +24,15 @@ import java.util.TreeMap;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.common.RpcFailures;
-import org.pinion.cluster.heartbeat.ClusterBoundary;
+import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.MemberProfile;
-import org.pinion.cluster.heartbeat.PingValue;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Metric;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.NamedCluster;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.LastingProblem;
@@ -67,9 +65,8 @@ final class TrustCheck implements ProblemSource {
     private final Lane lane;
     private final Part<ClusterConfig> config;
     private final Part<NamedCluster> named;
-    private final Part<TrustPolicy> trust;
     private final Part<RpcClient> rpc;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots members;
     private final LastingProblem problem;
     private final Map<PeerId, Probe> probes = new TreeMap<>();
     private volatile List<Problem> problems = List.of();
@@ -90,19 +87,18 @@ final class TrustCheck implements ProblemSource {
         this.lane = lane;
         config = peer.part(ClusterConfig.class);
         named = peer.part(NamedCluster.class);
-        trust = peer.part(TrustPolicy.class);
         rpc = peer.part(RpcClient.class);
-        boundary = new ClusterBoundary(peer);
+        members = MemberSnapshots.of(peer);
         problem = new LastingProblem(ProblemCodes.TRUST_MISSING, Duration.ZERO, executors);
     }
 
     /** Compares the trust settings with the live members, and starts the probes that are due. */
     void check() {
         ClusterConfig config = this.config.now();
-        TrustPolicy trust = this.trust.now();
+        ClusterMembership now = members.snapshot();
         NamedCluster named = this.named.now();
         if (config == null
-                || trust == null
+                || !now.knowsTrust()
                 || named == null
                 || config.settings().followerMode()) {
             probes.clear();
@@ -113,12 +109,12 @@ final class TrustCheck implements ProblemSource {
         boolean intended = config.settings().pinOnly() == ClusterSettings.PinOnly.UNTRUSTED;
         List<PeerId> untrusted = new ArrayList<>();
         Set<PeerId> unannounced = new HashSet<>();
-        for (Metric ping : boundary.otherLiveMembers()) {
-            MemberProfile.Role role = PingValue.parse(ping.value()).profile().role();
-            if (role == MemberProfile.Role.WRITER && !intended && !trust.isTrusted(ping.peer())) {
-                untrusted.add(ping.peer());
-            } else if (role == MemberProfile.Role.UNKNOWN && isReadyAndConnected(ping, named)) {
-                unannounced.add(ping.peer());
+        for (PeerId peer : now.othersOnline()) {
+            MemberProfile.Role role = now.lastPing(peer).profile().role();
+            if (role == MemberProfile.Role.WRITER && !intended && !now.of(peer).trusted()) {
+                untrusted.add(peer);
+            } else if (role == MemberProfile.Role.UNKNOWN && isReadyAndConnected(peer, now, named)) {
+                unannounced.add(peer);
             }
         }
         probe(unannounced, config.settings().monitorPingInterval());
@@ -130,8 +126,8 @@ final class TrustCheck implements ProblemSource {
     }
 
     /** A peer that is still starting refuses everybody, and has only the empty ping that this peer recorded for it. */
-    private static boolean isReadyAndConnected(Metric ping, NamedCluster named) {
-        return !ping.value().isEmpty() && named.affiliation(ping.peer()) == NamedCluster.Affiliation.SAME;
+    private static boolean isReadyAndConnected(PeerId peer, ClusterMembership now, NamedCluster named) {
+        return now.hasPinged(peer) && named.affiliation(peer) == NamedCluster.Affiliation.SAME;
     }
 
     private void probe(Set<PeerId> peers, Duration pingInterval) {

@@ -18,11 +18,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Metric;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.PeerClocks;
 import org.pinion.spi.part.Part;
@@ -31,13 +31,13 @@ import org.pinion.spi.query.PeerNames;
 /** The time for irreversible actions, which one wrong clock cannot advance. Any thread that may block on the disk. */
 public final class AgreedClock {
     private final Executors executors;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots members;
     private final Part<PeerClocks> clocks;
     private final Part<PeerNames> names;
 
     public AgreedClock(LocalPeer peer) {
         executors = peer.executors();
-        boundary = new ClusterBoundary(peer);
+        members = MemberSnapshots.of(peer);
         clocks = peer.part(PeerClocks.class);
         names = peer.part(PeerNames.class);
     }
@@ -59,11 +59,11 @@ public final class AgreedClock {
         // Read first: if the clock is set after this, the offsets are discarded.
         Instant now = executors.clock().instant();
         PeerClocks measured = clocks.now();
-        List<Metric> pings = boundary.otherLiveMembers();
+        Set<PeerId> heard = members.snapshot().othersOnline();
         List<Duration> offsets = new ArrayList<>();
-        pings.forEach(ping ->
-                (measured == null ? Optional.of(Duration.ZERO) : measured.offset(ping.peer())).ifPresent(offsets::add));
-        if (offsets.isEmpty() && !(pings.isEmpty() && otherWriters().isEmpty())) {
+        heard.forEach(peer ->
+                (measured == null ? Optional.of(Duration.ZERO) : measured.offset(peer)).ifPresent(offsets::add));
+        if (offsets.isEmpty() && !(heard.isEmpty() && otherWriters().isEmpty())) {
             return Optional.empty();
         }
         return Optional.of(now.plus(choose.apply(offsets)));
@@ -71,6 +71,6 @@ public final class AgreedClock {
 
     /** The peers of which this one expects to hear. */
     public List<PeerId> otherWriters() {
-        return names.now() instanceof MemberNames members ? members.otherWriters() : List.of();
+        return names.now() instanceof MemberNames view ? view.otherWriters() : List.of();
     }
 }

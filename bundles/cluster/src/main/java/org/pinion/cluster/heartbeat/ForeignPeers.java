@@ -19,44 +19,38 @@ import java.util.stream.Collectors;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Metric;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.monitor.Monitor;
-import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.MemberState;
 
 /** Reports live peers that have the network secret of this cluster but belong to another one. Any thread. */
 public final class ForeignPeers implements ProblemSource {
     private static final int MAX_NAMED = 3;
 
-    private final Part<Monitor> monitor;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots members;
     private final LastingProblem problem;
 
     public ForeignPeers(LocalPeer peer) {
-        monitor = peer.part(Monitor.class);
-        boundary = new ClusterBoundary(peer);
+        members = MemberSnapshots.of(peer);
         problem = new LastingProblem(ProblemCodes.CLUSTER_DIFFERS, Duration.ZERO, peer.executors());
     }
 
     /** Describes as a clause how a peer's cluster differs from this one; empty if it is not known to differ. */
     String describe(PeerId peer) {
-        return boundary.isForeign(peer)
-                ? "it has " + settingOf(peer) + ", not " + setting(boundary.ownCluster())
+        return members.snapshot().rules(peer).runsAnotherCluster()
+                ? "it has " + settingOf(peer) + ", not " + setting(members.ownCluster())
                         + ", so it is allocated no pins"
                 : "";
     }
 
     @Override
     public List<Problem> problems() {
-        Monitor monitor = this.monitor.now();
-        List<PeerId> foreign = monitor == null
-                ? List.of()
-                : monitor.latest("ping").stream()
-                        .map(Metric::peer)
-                        .filter(boundary::isForeign)
-                        .toList();
+        ClusterMembership now = members.snapshot();
+        List<PeerId> foreign = now.peers().stream()
+                .map(MemberState::peer)
+                .filter(peer -> now.isPinging(peer) && now.rules(peer).runsAnotherCluster())
+                .toList();
         return problem.look(foreign.isEmpty() ? null : text(foreign));
     }
 
@@ -66,19 +60,13 @@ public final class ForeignPeers implements ProblemSource {
                 .map(peer -> peer + " has " + settingOf(peer))
                 .collect(Collectors.joining(", "));
         String more = foreign.size() > MAX_NAMED ? " and " + (foreign.size() - MAX_NAMED) + " more peers differ" : "";
-        return "this peer has " + setting(boundary.ownCluster()) + ", but " + named + more
+        return "this peer has " + setting(members.ownCluster()) + ", but " + named + more
                 + "; such peers do not share the pin set and are allocated no pins from here. Correct the consensus section"
                 + " of service.json on the peer that is wrong and restart it, or give each cluster its own cluster.secret";
     }
 
     private String settingOf(PeerId peer) {
-        Monitor monitor = this.monitor.now();
-        String announced = monitor == null
-                ? ""
-                : monitor.latest("ping", peer)
-                        .map(ping -> PingValue.parse(ping.value()).profile().cluster())
-                        .orElse("");
-        return setting(announced);
+        return setting(members.snapshot().lastPing(peer).profile().cluster());
     }
 
     private static String setting(String cluster) {

@@ -59,7 +59,7 @@ public final class HeartbeatModule {
                 MetricListener.class,
                 AlertListener.class);
         services.add(PeerNames.class, new MemberNames(peer, members));
-        services.add(Members.class, new MemberSnapshots(peer, members), MetricListener.class, AlertListener.class);
+        services.add(Members.class, MemberSnapshots.of(peer));
         services.add(InformerTrigger.class, informers);
         services.add(ProblemSource.class, new ClockSkew(peer));
         services.add(ProblemSource.class, new FullPeers(peer));

@@ -29,7 +29,6 @@ final class Liveness {
     /** A ping is valid for two intervals, so a live peer is heard within that time. */
     private static final int INTERVALS_UNTIL_HEARD = 2;
 
-    private final PeerId self;
     private final Executors executors;
     private final Part<Monitor> monitor;
     private final Part<ClusterConfig> config;
@@ -37,7 +36,6 @@ final class Liveness {
     private final long startNanos;
 
     Liveness(LocalPeer peer) {
-        self = peer.id();
         executors = peer.executors();
         monitor = peer.part(Monitor.class);
         config = peer.part(ClusterConfig.class);
@@ -47,13 +45,6 @@ final class Liveness {
 
     long startNanos() {
         return startNanos;
-    }
-
-    boolean isAlive(PeerId peer) {
-        return peer.equals(self)
-                || latest(peer)
-                        .filter(ping -> !ping.isDiscardable(executors.clock().instant()))
-                        .isPresent();
     }
 
     /** The value of the last ping, even if that has expired. */

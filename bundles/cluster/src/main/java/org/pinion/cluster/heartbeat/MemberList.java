@@ -20,15 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
@@ -40,14 +36,12 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.Quorum;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.toolkit.internal.TrustTables;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
@@ -55,9 +49,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The durable member list. Under Raft the consensus says who is a member. Under CRDT a member is a trusted peer that is no follower, from
- * its first ping until its removal, and the list is replicated in the cluster records. Other peers are remembered for a day after their
- * last ping. Any thread; the first read blocks on the disk.
+ * Keeps the peers and the removals that this peer remembers, which are an input of the {@link ClusterMembership}. Under CRDT the members
+ * are replicated in the cluster records. Other peers are remembered for a day after their last ping. Any thread; the first read blocks on
+ * the disk.
  */
 public final class MemberList implements MetricListener, AlertListener {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
@@ -70,12 +64,10 @@ public final class MemberList implements MetricListener, AlertListener {
     private final PeerId self;
     private final Executors executors;
     private final Part<Datastore> store;
-    private final Part<ClusterConfig> config;
     private final Part<Consensus> consensus;
     private final Part<NamedCluster> crdt;
     private final Part<Quorum> quorum;
-    private final Part<TrustPolicy> trust;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots snapshots;
     private final Liveness liveness;
     private final MemberTables tables;
     private final Job job;
@@ -92,24 +84,47 @@ public final class MemberList implements MetricListener, AlertListener {
     /** What the disk has; null until that has been read. */
     private volatile @Nullable StoredMembers saved;
 
+    /** Orders the copies into {@link #entries}. Pings take it, so it is never held while the disk is read. */
+    private final Object publishing = new Object();
+
+    private volatile Entries entries = Entries.NONE;
+
+    /** An immutable copy of the list. */
+    record Entries(Map<PeerId, KnownPeer> peers, Set<PeerId> removed) {
+        static final Entries NONE = new Entries(Map.of(), Set.of());
+    }
+
     MemberList(LocalPeer peer) {
         self = peer.id();
         executors = peer.executors();
         store = peer.part(Datastore.class);
-        config = peer.part(ClusterConfig.class);
         consensus = peer.part(Consensus.class);
         crdt = peer.part(NamedCluster.class);
         quorum = peer.part(Quorum.class);
-        trust = peer.part(TrustPolicy.class);
-        boundary = new ClusterBoundary(peer);
+        snapshots = MemberSnapshots.of(peer);
         liveness = new Liveness(peer);
         job = peer.job("peers.members", JobScope.EVERY_PEER)
-                .needs(store, consensus, config)
+                .needs(store, consensus, peer.part(ClusterConfig.class))
                 .build(run -> update());
         tables = new MemberTables(peer.parts(), () -> {
             tableChanges.incrementAndGet();
             job.wake();
         });
+        snapshots.readEntriesFrom(() -> {
+            load();
+            return entries;
+        });
+    }
+
+    /** The snapshot that includes this list. */
+    public ClusterMembership snapshot() {
+        return snapshots.snapshot();
+    }
+
+    private void publish() {
+        synchronized (publishing) {
+            entries = new Entries(Map.copyOf(peers), Set.copyOf(removals.keySet()));
+        }
     }
 
     /** Whether the list has all members that the records name. */
@@ -129,25 +144,34 @@ public final class MemberList implements MetricListener, AlertListener {
 
     @Override
     public void received(Metric metric) {
-        PeerId peer = metric.peer();
-        if (!metric.name().equals("ping") || peer.equals(self)) {
-            return;
+        if (metric.name().equals("ping")) {
+            if (!metric.peer().equals(self)) {
+                remember(metric.peer(), metric);
+            }
+            snapshots.changed();
         }
+    }
+
+    private void remember(PeerId peer, Metric metric) {
         PingValue ping = PingValue.parse(metric.value());
         KnownPeer before = peers.get(peer);
         KnownPeer now = Objects.requireNonNullElse(before, KnownPeer.UNKNOWN).heard(ping);
-        boolean qualifies = qualifies(peer, now);
-        boolean isForeign = boundary.isForeign(peer);
+        MembershipRules sender = snapshots.rulesForSender(peer, before, ping);
+        boolean qualifies = sender.isLasting();
+        boolean isForeign = sender.runsAnotherCluster();
         if (before == null && (isForeign || peers.size() >= (qualifies ? 2 * MAX_PEERS : MAX_PEERS))) {
             return;
         }
         peers.merge(peer, now, (known, unused) -> known.heard(ping));
         heardNanos.put(peer, executors.nanoTime());
+        if (!now.equals(before)) {
+            publish();
+        }
         MemberTables.Removal removal = removals.get(peer);
         if (removal != null
                 && !metric.value().isEmpty()
                 && !ping.profile().run().equals(removal.run())
-                && isTrusted(peer)) {
+                && sender.isTrusted()) {
             returned.add(peer);
         }
         if (!now.equals(before) || (qualifies && !now.recorded()) || isForeign || returned.contains(peer)) {
@@ -160,69 +184,12 @@ public final class MemberList implements MetricListener, AlertListener {
     public void alert(Alert alert) {
         Metric metric = alert.metric();
         if (metric.name().equals("ping")) {
-            if (!heardNanos.containsKey(metric.peer()) && !wasRemoved(metric.peer())) {
+            if (!heardNanos.containsKey(metric.peer()) && !snapshot().wasRemoved(metric.peer())) {
                 received(metric);
             }
+            snapshots.changed();
             job.wake();
         }
-    }
-
-    /** This peer, the peers that the consensus lists, and the members that are offline. Under CRDT that includes live followers. */
-    public SortedSet<PeerId> current() {
-        SortedSet<PeerId> all = select(this::qualifies);
-        Consensus listed = consensus.now();
-        if (listed != null) {
-            listed.peers().stream().filter(peer -> !wasRemoved(peer)).forEach(all::add);
-        }
-        all.add(self);
-        return all;
-    }
-
-    /**
-     * The other peers that write or may do so. Under {@code *}, a peer of IPFS Cluster cannot be told from a follower: it is no lasting
-     * member, but what needs all writers or a majority of them reckons with it for as long as it is remembered.
-     */
-    SortedSet<PeerId> possibleWriters() {
-        return select((peer, known) -> !known.is(Role.FOLLOWER) && isTrusted(peer));
-    }
-
-    /** The other peers of this cluster that are remembered and not removed, including followers. */
-    public SortedSet<PeerId> remembered() {
-        return select((peer, known) -> true);
-    }
-
-    private SortedSet<PeerId> select(BiPredicate<PeerId, KnownPeer> wanted) {
-        load();
-        Predicate<PeerId> inCluster = boundary.members();
-        return peers.entrySet().stream()
-                .filter(peer -> inCluster.test(peer.getKey()) && wanted.test(peer.getKey(), peer.getValue()))
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** Whether a peer is a member under CRDT unless it was removed. A follower never learns of removals, so it keeps no members. */
-    private boolean qualifies(PeerId peer, KnownPeer known) {
-        ClusterConfig own = config.now();
-        return crdt.now() != null
-                && (own == null || !own.settings().followerMode())
-                && isTrusted(peer)
-                && (known.is(Role.WRITER) || (known.is(Role.UNKNOWN) && !trustsEverybody()));
-    }
-
-    boolean isTrusted(PeerId peer) {
-        TrustPolicy policy = trust.now();
-        return policy != null && policy.isTrusted(peer);
-    }
-
-    /** Whether distrust has no effect on this peer. */
-    public boolean trustsEverybody() {
-        TrustPolicy policy = trust.now();
-        return policy != null && TrustTables.trustsEverybody(policy);
-    }
-
-    /** Whether another peer has announced that it writes, which peers of IPFS Cluster do not. */
-    public boolean isAnnouncedWriter(PeerId peer) {
-        return known(peer).is(Role.WRITER);
     }
 
     /** Whether a remembered peer has been heard since this one started. */
@@ -235,17 +202,8 @@ public final class MemberList implements MetricListener, AlertListener {
         return known(peer).name();
     }
 
-    /** The other peers with a name, including removed ones. */
-    List<PeerId> named(String name) {
-        load();
-        return peers.keySet().stream()
-                .filter(peer -> !name.isEmpty() && name(peer).equals(name))
-                .toList();
-    }
-
-    /** As {@link PeerNames#isAlive}. */
-    public boolean isAlive(PeerId peer) {
-        return liveness.isAlive(peer);
+    private boolean isAlive(PeerId peer) {
+        return snapshot().of(peer).online();
     }
 
     /** As {@link PeerNames#offlineSince}. */
@@ -257,16 +215,6 @@ public final class MemberList implements MetricListener, AlertListener {
         return peers.containsKey(peer)
                 ? Optional.ofNullable(known.offlineSince()).or(() -> liveness.silentSince(peer))
                 : Optional.empty();
-    }
-
-    /** The peers that were removed under CRDT and have not returned. */
-    public Set<PeerId> removed() {
-        load();
-        return removals.keySet();
-    }
-
-    public boolean wasRemoved(PeerId peer) {
-        return removed().contains(peer);
     }
 
     /** Why removals cannot be recorded now; empty if they can. */
@@ -287,10 +235,12 @@ public final class MemberList implements MetricListener, AlertListener {
                 new MemberTables.Removal(
                         running ? liveness.lastPing(peer).profile().run() : null, distrust));
         readRemovals();
+        snapshots.changed();
     }
 
     private synchronized void readRemovals() {
         removals = tables.removals();
+        publish();
     }
 
     private KnownPeer known(PeerId peer) {
@@ -314,6 +264,7 @@ public final class MemberList implements MetricListener, AlertListener {
             peers.remove(self);
             removals = stored.removals().entrySet().stream()
                     .collect(Collectors.toMap(row -> PeerId.parse(row.getKey()), Map.Entry::getValue));
+            publish();
             saved = stored;
         }
     }
@@ -326,17 +277,22 @@ public final class MemberList implements MetricListener, AlertListener {
         if (replicated) {
             readRemovals();
             adopt(rows);
+            publish();
             adoptedChanges = changes;
         } else if (quorum.now() != null) {
             adoptQuorum(consensus.get());
+            publish();
         }
-        Set<PeerId> members = current();
+        ClusterMembership now = snapshot();
+        Set<PeerId> members = now.current();
         peers.keySet()
                 .removeIf(peer -> !rows.containsKey(peer)
-                        && (boundary.isForeign(peer) || (!members.contains(peer) && isExpired(peer))));
+                        && (now.rules(peer).runsAnotherCluster() || (!members.contains(peer) && isExpired(peer))));
         heardNanos.keySet().retainAll(peers.keySet());
         peers.replaceAll(
                 (peer, known) -> known.withOfflineSince(offlineSince(peer).orElse(null)));
+        publish();
+        snapshots.changed();
         save();
         if (replicated && tables.unwritable().isEmpty()) {
             record(rows);
@@ -391,19 +347,22 @@ public final class MemberList implements MetricListener, AlertListener {
     /** Only peers that are heard now are recorded, so a local copy never carries old members into another cluster. */
     private void record(Map<PeerId, MemberTables.Row> rows) {
         for (PeerId peer : returned) {
-            if (returned.remove(peer) && wasRemoved(peer) && isTrusted(peer)) {
+            ClusterMembership now = snapshot();
+            if (returned.remove(peer) && now.wasRemoved(peer) && now.of(peer).trusted()) {
                 tables.readmit(peer);
                 LOG.info("the removed peer {} has started again and is trusted, so it is a member again", peer);
             }
         }
+        ClusterMembership now = snapshot();
         peers.forEach((peer, known) -> {
+            MembershipRules rules = now.rules(peer);
             MemberTables.Row row = new MemberTables.Row(known.name(), known.role());
-            if (!isAlive(peer) || liveness.lastPing(peer).equals(PingValue.UNKNOWN)) {
+            if (!now.of(peer).online() || now.lastPing(peer).equals(PingValue.UNKNOWN)) {
                 return;
             }
-            if (rows.containsKey(peer) && (known.is(Role.FOLLOWER) || boundary.isForeign(peer))) {
+            if (rows.containsKey(peer) && (known.is(Role.FOLLOWER) || rules.runsAnotherCluster())) {
                 tables.delete(peer);
-            } else if ((rows.containsKey(peer) ? isTrusted(peer) : qualifies(peer, known))
+            } else if ((rows.containsKey(peer) ? rules.isTrusted() : rules.isLasting())
                     && !row.equals(rows.get(peer))) {
                 tables.put(peer, row);
             }

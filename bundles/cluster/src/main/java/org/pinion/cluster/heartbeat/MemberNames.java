@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.cluster.common.LocalPeer;
@@ -26,35 +25,26 @@ import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.Metric;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.consensus.TrustPolicy;
-import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.MemberState;
 
-/** Serves the {@link MemberList} and the members' pings to all bundles. Any thread. */
+/** The view of the {@link ClusterMembership} that third-party bundles can use too. Any thread. */
 final class MemberNames implements PeerNames {
     private static final int MAX_CANDIDATES = 10;
 
     private final PeerId self;
-    private final Part<Monitor> monitor;
-    private final Part<ClusterConfig> config;
     private final Part<ReplicaController> controller;
-    private final Part<TrustPolicy> trust;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots snapshots;
     private final MemberList list;
     private final Liveness liveness;
     private final FullPeers fullPeers;
 
     MemberNames(LocalPeer peer, MemberList list) {
         self = peer.id();
-        monitor = peer.part(Monitor.class);
-        config = peer.part(ClusterConfig.class);
         controller = peer.part(ReplicaController.class);
-        trust = peer.part(TrustPolicy.class);
-        boundary = new ClusterBoundary(peer);
+        snapshots = MemberSnapshots.of(peer);
         this.list = list;
         liveness = new Liveness(peer);
         fullPeers = new FullPeers(peer);
@@ -62,13 +52,17 @@ final class MemberNames implements PeerNames {
 
     @Override
     public List<PeerId> members() {
-        return known().filter(peer -> isAlive(peer) || !isLeaving(peer)).toList();
+        ClusterMembership now = snapshots.snapshot();
+        return known(now)
+                .filter(peer -> now.of(peer).online() || !isLeaving(peer))
+                .toList();
     }
 
     @Override
     public List<PeerId> offline() {
-        return list.current().stream()
-                .filter(peer -> !isAlive(peer) && !isLeaving(peer))
+        ClusterMembership now = snapshots.snapshot();
+        return now.current().stream()
+                .filter(peer -> !now.of(peer).online() && !isLeaving(peer))
                 .toList();
     }
 
@@ -81,14 +75,15 @@ final class MemberNames implements PeerNames {
     /** The other trusted members, online or not, unless they are retired. */
     List<PeerId> otherWriters() {
         ReplicaController states = controller.now();
-        Predicate<PeerId> trustedMember = boundary.members().and(trust.get()::isTrusted);
-        return known().filter(peer -> !peer.equals(self) && (states == null || !states.isRetired(peer)))
-                .filter(trustedMember)
+        ClusterMembership now = snapshots.withTrust(Set.of());
+        return known(now)
+                .filter(peer -> !peer.equals(self) && (states == null || !states.isRetired(peer)))
+                .filter(peer -> now.of(peer).trusted() && now.of(peer).isInCluster())
                 .toList();
     }
 
-    private Stream<PeerId> known() {
-        return Stream.concat(list.current().stream(), list.possibleWriters().stream())
+    private static Stream<PeerId> known(ClusterMembership now) {
+        return Stream.concat(now.current().stream(), now.possibleWriters().stream())
                 .distinct()
                 .sorted(Comparator.comparing(PeerId::toString));
     }
@@ -96,25 +91,22 @@ final class MemberNames implements PeerNames {
     /** This peer is judged by its ping too, so that all peers see the same. */
     @Override
     public List<Member> live() {
-        Monitor metrics = monitor.now();
-        TrustPolicy policy = trust.now();
-        if (metrics == null || policy == null) {
+        ClusterMembership now = snapshots.snapshot();
+        if (!now.knowsTrust()) {
             return List.of();
         }
-        Predicate<PeerId> members = boundary.members();
         Set<PeerId> full = fullPeers.full();
-        return metrics.latest("ping").stream()
-                .filter(ping -> members.test(ping.peer()))
-                .map(ping -> member(ping, policy.isTrusted(ping.peer()), full.contains(ping.peer())))
+        return now.peers().stream()
+                .filter(state -> state.isInCluster() && now.isPinging(state.peer()))
+                .map(state -> member(state, now.lastPing(state.peer()), full.contains(state.peer())))
                 .toList();
     }
 
-    private static Member member(Metric ping, boolean trusted, boolean full) {
-        PingValue value = PingValue.parse(ping.value());
+    private static Member member(MemberState state, PingValue value, boolean full) {
         MemberProfile profile = value.profile();
-        boolean writes = trusted && profile.role() != MemberProfile.Role.FOLLOWER;
+        boolean writes = state.writes();
         return new Member(
-                ping.peer(),
+                state.peer(),
                 writes,
                 writes && profile.controls(),
                 profile.repins(),
@@ -124,7 +116,7 @@ final class MemberNames implements PeerNames {
 
     @Override
     public boolean isAlive(PeerId peer) {
-        return list.isAlive(peer);
+        return snapshots.snapshot().of(peer).online();
     }
 
     @Override
@@ -134,19 +126,14 @@ final class MemberNames implements PeerNames {
 
     @Override
     public boolean wasRemoved(PeerId peer) {
-        return list.wasRemoved(peer);
+        return snapshots.snapshot().wasRemoved(peer);
     }
 
     @Override
     public String name(PeerId peer) {
-        ClusterConfig own = peer.equals(self) ? config.now() : null;
-        String name = own != null
-                ? own.settings().peername()
-                : liveness.lastPing(peer).peername();
-        if (name.isEmpty()) {
-            name = list.name(peer);
-        }
-        return name.isEmpty() ? peer.toString() : name;
+        // The monitor still has the last ping of a peer that has left the snapshot.
+        String pinged = peer.equals(self) ? "" : liveness.lastPing(peer).peername();
+        return pinged.isEmpty() ? snapshots.snapshot().of(peer).name() : pinged;
     }
 
     /** An ID is tried first, because a peer chooses its own name and could take the ID of another. */
@@ -160,10 +147,14 @@ final class MemberNames implements PeerNames {
     }
 
     private PeerId named(String name) {
-        List<PeerId> found = known().filter(peer -> name(peer).equals(name)).toList();
+        ClusterMembership now = snapshots.snapshot();
+        List<PeerId> found = known(now).filter(peer -> name(peer).equals(name)).toList();
         if (found.isEmpty()) {
             // Former members come second, because a new machine often takes the name of the one that it replaces.
-            found = list.named(name);
+            found = now.peers().stream()
+                    .filter(state -> state.name().equals(name))
+                    .map(MemberState::peer)
+                    .toList();
         }
         if (found.isEmpty()) {
             throw new ClusterException(

@@ -13,88 +13,268 @@
  */
 package org.pinion.cluster.heartbeat;
 
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.pinion.cluster.common.ContentRecipientService;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.heartbeat.MembershipInputs.Fact;
+import org.pinion.cluster.heartbeat.MembershipInputs.Local;
+import org.pinion.cluster.heartbeat.MembershipInputs.PeerFacts;
+import org.pinion.cluster.heartbeat.MembershipInputs.TrustScope;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Alert;
+import org.pinion.libp2p.api.Host;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.Metric;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.TrustInForce;
+import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.TrustSource;
 import org.pinion.spi.exec.Cancellable;
-import org.pinion.spi.monitor.AlertListener;
-import org.pinion.spi.monitor.MetricListener;
-import org.pinion.toolkit.internal.MemberState;
-import org.pinion.toolkit.internal.MemberState.Role;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.Members;
-import org.pinion.toolkit.internal.MembershipSnapshot;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Serves the membership snapshot. Any thread. */
-final class MemberSnapshots implements Members, MetricListener, AlertListener {
-    private final LocalPeer local;
-    private final MemberList list;
-    private final MemberNames names;
-    private final ClusterBoundary boundary;
-    private final ContentRecipientService recipients;
+/**
+ * Gathers the {@link MembershipInputs} and caches their snapshot. A read compares the sources with those of the cached snapshot, so its
+ * result does not depend on the order in which listeners hear of a change. Any thread; only the first read blocks, on the disk.
+ */
+public final class MemberSnapshots implements Members {
+    /** A peer lists this protocol while its {@code cluster.private} is set. It has no messages. */
+    public static final String PRIVATE_PROTOCOL = "/pinion/private/1.0.0";
+
+    /** Topics and protocols have to be looked up peer by peer, so they are assumed to be unchanged for this long. */
+    static final Duration MAX_AGE = Duration.ofMillis(100);
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
+    private static final String PING = "ping";
+
+    private final PeerId self;
+    private final Executors executors;
+    private final Part<ClusterConfig> config;
+    private final Part<Consensus> consensus;
+    private final Part<NamedCluster> crdt;
+    private final Part<Quorum> quorum;
+    private final Part<TrustPolicy> trust;
+    private final Part<Monitor> monitor;
+    private final Part<Host> host;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile Supplier<MemberList.Entries> list = () -> MemberList.Entries.NONE;
+    private volatile @Nullable Cached cached;
 
-    private record Snapshot(Map<PeerId, MemberState> states, boolean trustsEverybody) implements MembershipSnapshot {
-        @Override
-        public List<MemberState> peers() {
-            return List.copyOf(states.values());
-        }
+    /**
+     * The sources that are cheap to compare, because they are small or keep their identity until they change.
+     *
+     * @param trust null unless the policy states it
+     * @param listed the peers of the consensus; empty under CRDT, where they follow from the metrics
+     */
+    private record Sources(
+            Local local,
+            @Nullable TrustInForce trust,
+            MemberList.Entries entries,
+            List<Metric> pings,
+            List<PeerId> listed) {}
 
-        @Override
-        public MemberState of(PeerId peer) {
-            return states.getOrDefault(
-                    peer,
-                    new MemberState(
-                            peer,
-                            peer.toString(),
-                            trustsEverybody ? Role.UNDECLARED : Role.FOLLOWER,
-                            trustsEverybody,
-                            false,
-                            ""));
-        }
+    /** {@code parsed} has the pings by their text, because a large cluster has more of them than {@link PingValue} caches. */
+    private record Cached(Sources sources, long nanos, ClusterMembership snapshot, Map<String, PingValue> parsed) {}
+
+    private MemberSnapshots(LocalPeer peer) {
+        self = peer.id();
+        executors = peer.executors();
+        config = peer.part(ClusterConfig.class);
+        consensus = peer.part(Consensus.class);
+        crdt = peer.part(NamedCluster.class);
+        quorum = peer.part(Quorum.class);
+        trust = peer.part(TrustPolicy.class);
+        monitor = peer.part(Monitor.class);
+        host = peer.host();
+        List.of(config, consensus, trust, monitor).forEach(part -> part.listen(this::changed));
     }
 
-    MemberSnapshots(LocalPeer peer, MemberList list) {
-        local = peer;
-        this.list = list;
-        names = new MemberNames(peer, list);
-        boundary = new ClusterBoundary(peer);
-        recipients = new ContentRecipientService(peer);
+    /** The instance that the classes of a peer share. The first call creates it, on the thread that assembles the peer. */
+    public static MemberSnapshots of(LocalPeer peer) {
+        MemberSnapshots shared = peer.part(MemberSnapshots.class).now();
+        if (shared == null) {
+            shared = new MemberSnapshots(peer);
+            peer.parts().provide(MemberSnapshots.class, shared);
+        }
+        return shared;
+    }
+
+    void readEntriesFrom(Supplier<MemberList.Entries> entries) {
+        list = entries;
     }
 
     @Override
-    public MembershipSnapshot snapshot() {
-        Map<PeerId, MemberState> states = new TreeMap<>();
-        List.of(list.current(), list.remembered(), list.removed())
-                .forEach(peers -> peers.forEach(peer -> states.computeIfAbsent(peer, this::state)));
-        return new Snapshot(states, list.trustsEverybody());
+    public ClusterMembership snapshot() {
+        return covering(Set.of());
     }
 
-    private MemberState state(PeerId peer) {
-        String refusal = !boundary.members().test(peer)
-                ? "is not a member of this cluster"
-                : recipients.contains(peer) ? "" : "is not a trusted peer with cluster.private";
-        return new MemberState(peer, names.name(peer), role(peer), list.isTrusted(peer), list.isAlive(peer), refusal);
+    /** A snapshot that has the facts about some peers even if they are not known otherwise. */
+    public ClusterMembership covering(Set<PeerId> peers) {
+        return read(trust.now(), peers);
     }
 
-    private Role role(PeerId peer) {
-        if (!boundary.members().test(peer)) {
-            return list.wasRemoved(peer) ? Role.REMOVED : Role.FOREIGN;
+    private ClusterMembership read(@Nullable TrustPolicy policy, Set<PeerId> peers) {
+        Sources sources = sources(policy);
+        Cached last = cached;
+        // A plain TrustPolicy may have changed its answers at any time.
+        if (last != null
+                && sources.trust != null
+                && sources.equals(last.sources)
+                && executors.nanoTime() - last.nanos < MAX_AGE.toNanos()
+                && last.snapshot.inputs().peers().keySet().containsAll(peers)) {
+            return last.snapshot;
         }
-        if (peer.equals(local.id())) {
-            ClusterConfig own = local.part(ClusterConfig.class).now();
-            return own != null && own.settings().followerMode() ? Role.FOLLOWER : Role.MEMBER;
+        return gather(sources, policy, peers);
+    }
+
+    /**
+     * As {@link #covering}, but waits for a trust policy that is being replaced.
+     *
+     * @throws ClusterException UNAVAILABLE as {@link Part#get} does
+     */
+    public ClusterMembership withTrust(Set<PeerId> peers) {
+        return read(trust.get(), peers);
+    }
+
+    /** As {@link #covering}, but with the topics and protocols of this moment, for peers that have just connected. */
+    public ClusterMembership refreshed(Set<PeerId> peers) {
+        TrustPolicy policy = trust.now();
+        return gather(sources(policy), policy, peers);
+    }
+
+    /**
+     * The rules for the sender of a ping, without regard to removals and Raft's configuration. Listeners of pings use it, because a snapshot
+     * after each ping would cost a large cluster quadratic time. Never blocks.
+     */
+    MembershipRules rulesForSender(PeerId peer, @Nullable KnownPeer remembered, PingValue ping) {
+        TrustPolicy policy = trust.now();
+        Set<Fact> facts = observe(peer, policy != null && policy.isTrusted(peer));
+        facts.add(Fact.PINGING);
+        return new MembershipRules(local(policy), peer, new PeerFacts(facts, remembered, ping));
+    }
+
+    /** As the snapshot has it, for listeners of pings. Never blocks. */
+    boolean trustsEverybody() {
+        return local(trust.now()).trust() == TrustScope.EVERYBODY;
+    }
+
+    /** This peer's cluster as {@link MemberProfile} names it; empty while no consensus component identifies one. */
+    String ownCluster() {
+        NamedCluster named = crdt.now();
+        if (named != null) {
+            return MemberProfile.CRDT + named.name();
         }
-        if (!list.possibleWriters().contains(peer)) {
-            return Role.FOLLOWER;
+        return quorum.now() == null ? "" : MemberProfile.RAFT;
+    }
+
+    private Local local(@Nullable TrustPolicy policy) {
+        TrustScope scope = TrustScope.UNKNOWN;
+        if (policy != null) {
+            scope = TrustInForce.trustsEverybody(policy) ? TrustScope.EVERYBODY : TrustScope.LISTED;
         }
-        return list.isAnnouncedWriter(peer) || !list.trustsEverybody() ? Role.MEMBER : Role.UNDECLARED;
+        ClusterConfig own = config.now();
+        return own == null
+                ? new Local(self, "", ownCluster(), scope, false, true)
+                : new Local(
+                        self,
+                        own.settings().peername(),
+                        ownCluster(),
+                        scope,
+                        own.settings().followerMode(),
+                        own.isPrivate());
+    }
+
+    private Sources sources(@Nullable TrustPolicy policy) {
+        Local local = local(policy);
+        Monitor metrics = monitor.now();
+        return new Sources(
+                local,
+                policy instanceof TrustSource source ? source.inForce() : null,
+                list.get(),
+                metrics == null ? List.of() : metrics.latest(PING),
+                local.isCrdt() ? List.of() : listed());
+    }
+
+    private List<PeerId> listed() {
+        Consensus running = consensus.now();
+        return running == null ? List.of(self) : running.peers();
+    }
+
+    private ClusterMembership gather(Sources sources, @Nullable TrustPolicy policy, Set<PeerId> further) {
+        long began = executors.nanoTime();
+        Cached last = cached;
+        Map<String, PingValue> earlier = last == null ? Map.of() : last.parsed;
+        Map<String, PingValue> parsed = new HashMap<>();
+        Monitor metrics = monitor.now();
+        Map<PeerId, PeerFacts> peers = new HashMap<>();
+        mentioned(sources, further).forEach((peer, facts) -> {
+            TrustInForce stated = sources.trust;
+            facts.addAll(
+                    observe(peer, stated != null ? stated.includes(peer) : policy != null && policy.isTrusted(peer)));
+            Optional<Metric> ping = metrics == null ? Optional.empty() : metrics.latest(PING, peer);
+            PingValue value = ping.map(found -> parsed.computeIfAbsent(
+                            found.value(),
+                            text -> Objects.requireNonNullElseGet(earlier.get(text), () -> PingValue.parse(text))))
+                    .orElse(null);
+            peers.put(peer, new PeerFacts(facts, sources.entries.peers().get(peer), value));
+        });
+        MembershipInputs inputs = new MembershipInputs(sources.local, peers);
+        ClusterMembership snapshot =
+                last != null && last.snapshot.inputs().equals(inputs) ? last.snapshot : new ClusterMembership(inputs);
+        cached = new Cached(sources, began, snapshot, parsed);
+        return snapshot;
+    }
+
+    /** Each peer that a source mentions, with the facts that follow from the mention. */
+    private Map<PeerId, Set<Fact>> mentioned(Sources sources, Set<PeerId> further) {
+        Map<PeerId, Set<Fact>> peers = new HashMap<>();
+        Function<PeerId, Set<Fact>> none = peer -> EnumSet.noneOf(Fact.class);
+        Set<PeerId> trusted = sources.trust == null ? Set.of() : sources.trust.peers();
+        Stream.of(Set.of(self), further, trusted, sources.entries.peers().keySet())
+                .flatMap(Set::stream)
+                .forEach(peer -> peers.computeIfAbsent(peer, none));
+        List<PeerId> listed = sources.local.isCrdt() ? listed() : sources.listed;
+        listed.forEach(peer -> peers.computeIfAbsent(peer, none).add(Fact.LISTED));
+        sources.entries
+                .removed()
+                .forEach(peer -> peers.computeIfAbsent(peer, none).add(Fact.REMOVED));
+        sources.pings.forEach(ping -> peers.computeIfAbsent(ping.peer(), none)
+                .addAll(ping.value().isEmpty() ? List.of(Fact.PINGING, Fact.ASSUMED_ALIVE) : List.of(Fact.PINGING)));
+        return peers;
+    }
+
+    private Set<Fact> observe(PeerId peer, boolean trusted) {
+        Set<Fact> facts = trusted ? EnumSet.of(Fact.TRUSTED) : EnumSet.noneOf(Fact.class);
+        if (peer.equals(self)) {
+            return facts;
+        }
+        NamedCluster named = crdt.now();
+        NamedCluster.Affiliation topic = named == null ? NamedCluster.Affiliation.UNKNOWN : named.affiliation(peer);
+        if (topic != NamedCluster.Affiliation.UNKNOWN) {
+            facts.add(topic == NamedCluster.Affiliation.SAME ? Fact.SAME_TOPIC : Fact.OTHER_TOPIC);
+        }
+        Host network = host.now();
+        if (network != null && network.peerstore().protocols(peer).contains(PRIVATE_PROTOCOL)) {
+            facts.add(Fact.PRIVATE);
+        }
+        return facts;
     }
 
     @Override
@@ -103,15 +283,14 @@ final class MemberSnapshots implements Members, MetricListener, AlertListener {
         return () -> listeners.remove(changed);
     }
 
-    @Override
-    public void received(Metric metric) {
-        if (metric.name().equals("ping")) {
-            listeners.forEach(Runnable::run);
+    /** Notifies the listeners. One that fails does not affect the others. */
+    void changed() {
+        for (Runnable listener : listeners) {
+            try {
+                listener.run();
+            } catch (RuntimeException e) {
+                LOG.error("a listener failed on a change of the members", e);
+            }
         }
-    }
-
-    @Override
-    public void alert(Alert alert) {
-        received(alert.metric());
     }
 }

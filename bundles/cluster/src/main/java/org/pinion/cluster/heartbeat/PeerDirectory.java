@@ -73,7 +73,7 @@ public final class PeerDirectory {
 
     public boolean wasRemoved(PeerId peer) {
         MemberList list = members.now();
-        return list != null && list.wasRemoved(peer);
+        return list != null && list.snapshot().wasRemoved(peer);
     }
 
     /** As {@link MemberList#offlineSince}. */

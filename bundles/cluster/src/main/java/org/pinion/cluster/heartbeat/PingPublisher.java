@@ -58,7 +58,7 @@ final class PingPublisher {
     private final MetricPublisher metrics;
     private final InformerScheduler informers;
     private final IpfsIdCache node;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots members;
     private final String runId;
     private volatile List<String> jobs = List.of();
     private Duration scheduled = Duration.ZERO;
@@ -82,7 +82,7 @@ final class PingPublisher {
         this.metrics = metrics;
         this.informers = informers;
         this.node = node;
-        boundary = new ClusterBoundary(peer);
+        members = MemberSnapshots.of(peer);
         runId = Long.toHexString(executors.random().nextLong());
         lane = executors.lane("cluster.loops", MAX_QUEUED);
         job = peer.job("peers.ping", JobScope.EVERY_PEER).on(lane).build(run -> ping());
@@ -186,7 +186,7 @@ final class PingPublisher {
         ApiAuthentication authentication = this.authentication.now();
         return config == null
                 ? MemberProfile.UNKNOWN.withRun(runId)
-                : MemberProfile.of(boundary.ownCluster(), config.settings(), announcedController)
+                : MemberProfile.of(members.ownCluster(), config.settings(), announcedController)
                         .withAuthentication(authentication != null && authentication.isInUse())
                         .withJobs(jobs)
                         .withRun(runId)

@@ -118,20 +118,9 @@ public record PingValue(
         return new PingValue(peername, ipfsId, ipfsAddresses, problems, since, reachability, now);
     }
 
-    /** Whether a value announces any cluster. */
-    static boolean namesACluster(String json) {
-        return json.contains(CLUSTER_KEY);
-    }
-
-    /** Whether a value announces a cluster other than {@code cluster}. It does not parse: allocations call it. */
-    public static boolean namesAnotherCluster(String json, String cluster) {
-        int at = json.indexOf(CLUSTER_KEY);
-        if (at < 0) {
-            return false;
-        }
-        StringBuilder expected = new StringBuilder(CLUSTER_KEY);
-        text(expected, cut(cluster));
-        return !json.startsWith(expected.toString(), at);
+    /** Whether this value announces a cluster, whose name a ping may have truncated. */
+    public boolean namesCluster(String cluster) {
+        return profile.cluster().equals(cut(cluster));
     }
 
     public String toJson() {

@@ -33,6 +33,7 @@ import org.pinion.toolkit.internal.RemovalState;
 /** Compares the digests of removals in the pings of the members with this peer's own. Any thread. */
 final class RemovalAgreement implements MemberAgreement, MetricListener, AlertListener {
     private final MemberList members;
+    private final MemberSnapshots snapshots;
     private final Part<RemovalState> removals;
     private final Part<Consensus> consensus;
     private final Part<RecordSync> records;
@@ -45,6 +46,7 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
 
     RemovalAgreement(LocalPeer peer, MemberList members, Runnable ping) {
         this.members = members;
+        snapshots = MemberSnapshots.of(peer);
         this.ping = ping;
         removals = peer.part(RemovalState.class);
         consensus = peer.part(Consensus.class);
@@ -55,11 +57,15 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
 
     @Override
     public void received(Metric metric) {
-        if (!metric.name().equals("ping") || !members.isTrusted(metric.peer())) {
+        if (!metric.name().equals("ping")) {
             return;
         }
-        MemberProfile profile = PingValue.parse(metric.value()).profile();
-        if (profile.role() == MemberProfile.Role.WRITER && !members.trustsEverybody()) {
+        PingValue value = PingValue.parse(metric.value());
+        if (!snapshots.rulesForSender(metric.peer(), null, value).isTrusted()) {
+            return;
+        }
+        MemberProfile profile = value.profile();
+        if (profile.role() == MemberProfile.Role.WRITER && !snapshots.trustsEverybody()) {
             announced.put(metric.peer(), profile.removals());
         } else {
             announced.remove(metric.peer());
@@ -69,17 +75,19 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
     /** A peer that hears nobody may be the one that is cut off, so it is treated like one that was off. */
     @Override
     public void alert(Alert alert) {
-        if (alert.metric().name().equals("ping") && writers().stream().noneMatch(members::isAlive)) {
+        if (alert.metric().name().equals("ping") && writers().stream().noneMatch(this::isOnline)) {
             announced.clear();
         }
     }
 
     @Override
     public String offeredBy(PeerId peer) {
-        if (!members.isAlive(peer)) {
+        if (!isOnline(peer)) {
             announced.remove(peer);
         }
-        return applies() && members.isAnnouncedWriter(peer) ? announced.getOrDefault(peer, RemovalState.PENDING) : "";
+        return applies() && snapshots.snapshot().isAnnouncedWriter(peer)
+                ? announced.getOrDefault(peer, RemovalState.PENDING)
+                : "";
     }
 
     @Override
@@ -101,7 +109,7 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
         List<PeerId> writers = writers();
         return knowsMembers(writers)
                 && !isPending()
-                && writers.stream().allMatch(peer -> agrees(peer) && members.isAlive(peer));
+                && writers.stream().allMatch(peer -> agrees(peer) && isOnline(peer));
     }
 
     /** A datastore that is new or from earlier lacks members. The pings name those that are online, and the records the others. */
@@ -134,22 +142,27 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
     private boolean applies() {
         ClusterConfig own = config.now();
         return (consensus.now() == null || removals.now() != null)
-                && !members.trustsEverybody()
+                && !snapshots.trustsEverybody()
                 && (own == null || !own.settings().followerMode());
     }
 
     /** Only a peer of Pinion can remove another. */
     private List<PeerId> writers() {
         ReplicaController states = controller.now();
-        return members.possibleWriters().stream()
-                .filter(peer -> members.isAnnouncedWriter(peer) && (states == null || !states.isRetired(peer)))
+        ClusterMembership now = snapshots.snapshot();
+        return now.possibleWriters().stream()
+                .filter(peer -> now.isAnnouncedWriter(peer) && (states == null || !states.isRetired(peer)))
                 .toList();
     }
 
     /** An operator has drained the member and stopped it, perhaps for weeks. */
     private boolean isTakenOut(PeerId peer) {
         ReplicaController states = controller.now();
-        return states != null && states.isLeaving(peer) && !members.isAlive(peer);
+        return states != null && states.isLeaving(peer) && !isOnline(peer);
+    }
+
+    private boolean isOnline(PeerId peer) {
+        return snapshots.snapshot().of(peer).online();
     }
 
     private boolean agrees(PeerId peer) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.cluster.common.ClusterLog;
-import org.pinion.cluster.common.ContentRecipientService;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.ConnectionLimits;
@@ -165,9 +165,9 @@ final class RunningHost {
     /** Tells the other peers whether this one is private. */
     void announcePrivacy(boolean isPrivate) {
         if (isPrivate && !announcesPrivacy) {
-            host.handle(ContentRecipientService.PRIVATE_PROTOCOL, stream -> stream.close());
+            host.handle(MemberSnapshots.PRIVATE_PROTOCOL, stream -> stream.close());
         } else if (!isPrivate) {
-            host.unhandle(ContentRecipientService.PRIVATE_PROTOCOL);
+            host.unhandle(MemberSnapshots.PRIVATE_PROTOCOL);
         }
         announcesPrivacy = isPrivate;
     }

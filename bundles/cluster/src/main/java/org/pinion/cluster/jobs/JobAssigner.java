@@ -22,10 +22,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.heartbeat.ClusterBoundary;
-import org.pinion.cluster.heartbeat.PingValue;
+import org.pinion.cluster.heartbeat.ClusterMembership;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Metric;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.monitor.Monitor;
@@ -50,7 +49,7 @@ final class JobAssigner {
 
     private final PeerId self;
     private final Part<PeerNames> names;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots members;
     private final JobEligibility eligibility;
     private final Consumer<List<String>> announce;
     private final Job job;
@@ -60,7 +59,7 @@ final class JobAssigner {
     JobAssigner(LocalPeer peer, Consumer<List<String>> announce) {
         self = peer.id();
         names = peer.part(PeerNames.class);
-        boundary = new ClusterBoundary(peer);
+        members = MemberSnapshots.of(peer);
         eligibility = new JobEligibility(peer);
         this.announce = announce;
         job = Job.define("jobs.assignment", JobScope.EVERY_PEER, peer.parts(), peer.executors())
@@ -89,13 +88,12 @@ final class JobAssigner {
     private Next assign(JobRun run) {
         Map<PeerId, List<String>> offers = new HashMap<>();
         Set<PeerId> pinging = new HashSet<>();
-        for (Metric ping : boundary.otherLiveMembers()) {
-            // An empty ping only stands in for a peer that was just reached.
-            if (!ping.value().isEmpty()) {
-                pinging.add(ping.peer());
+        ClusterMembership now = members.snapshot();
+        for (PeerId peer : now.othersOnline()) {
+            if (now.hasPinged(peer)) {
+                pinging.add(peer);
                 offers.compute(
-                        ping.peer(),
-                        (peer, none) -> PingValue.parse(ping.value()).profile().jobs());
+                        peer, (same, none) -> now.lastPing(peer).profile().jobs());
             }
         }
         List<PeerNames.Member> writers =

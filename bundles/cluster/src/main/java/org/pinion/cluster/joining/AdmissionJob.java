@@ -23,10 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.heartbeat.ClusterBoundary;
-import org.pinion.cluster.heartbeat.MemberList;
+import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.MemberProfile;
-import org.pinion.cluster.heartbeat.PingValue;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Connection;
@@ -69,8 +68,7 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
     private final Part<ClusterConfig> config;
     private final Part<NamedCluster> cluster;
     private final Part<RecordSync> sync;
-    private final Part<MemberList> memberList;
-    private final ClusterBoundary boundary;
+    private final MemberSnapshots snapshots;
     private final TrustTables tables;
     private final JoinState join;
     private final JoinFiles files;
@@ -93,8 +91,7 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
         config = local.part(ClusterConfig.class);
         cluster = local.part(NamedCluster.class);
         sync = local.part(RecordSync.class);
-        memberList = local.part(MemberList.class);
-        boundary = new ClusterBoundary(local);
+        snapshots = MemberSnapshots.of(local);
         tables = new TrustTables(local.parts());
         identifiedNanos = local.executors().nanoTime();
         job = local.job("peers.admission", JobScope.EVERY_PEER)
@@ -187,11 +184,11 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
      * unless none is left that keeps records.
      */
     private boolean mayHaveMissedRemovals(Set<PeerId> connected) {
-        MemberList list = memberList.get();
+        ClusterMembership now = snapshots.snapshot();
         return !sync.get().hasReceived()
-                && list.remembered().stream()
+                && now.remembered().stream()
                         .anyMatch(member -> recorded.getOrDefault(member, false)
-                                && list.isAnnouncedWriter(member)
+                                && now.isAnnouncedWriter(member)
                                 && (sync.get().isOfferedBy(member) || !connected.contains(member)));
     }
 
@@ -202,14 +199,15 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
         writers.removeIf(peer -> !sync.get().isOfferedBy(peer)
                 && !(requests.contains(peer)
                         && MemberProbe.runsIpfsCluster(local.host().get(), peer)));
-        for (Metric ping : boundary.otherLiveMembers()) {
-            MemberProfile.Role role = PingValue.parse(ping.value()).profile().role();
+        ClusterMembership now = snapshots.snapshot();
+        for (PeerId peer : now.othersOnline()) {
+            MemberProfile.Role role = now.lastPing(peer).profile().role();
             if (role == MemberProfile.Role.WRITER) {
-                writers.add(ping.peer());
-            } else if (role == MemberProfile.Role.FOLLOWER && !recorded.containsKey(ping.peer())) {
-                String reason = "the follower " + ping.peer() + " has the cluster secret";
+                writers.add(peer);
+            } else if (role == MemberProfile.Role.FOLLOWER && !recorded.containsKey(peer)) {
+                String reason = "the follower " + peer + " has the cluster secret";
                 tables.endAdmission(reason);
-                report("AdmissionEnded", ping.peer(), "the secret no longer admits peers, because " + reason);
+                report("AdmissionEnded", peer, "the secret no longer admits peers, because " + reason);
                 return Set.of();
             }
         }

@@ -16,15 +16,16 @@ package org.pinion.cluster.membership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.MemberList;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.NamedCluster;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;
@@ -41,10 +42,10 @@ final class CrdtRemovals {
 
     private final PeerId self;
     private final MemberList members;
+    private final MemberSnapshots snapshots;
     private final RemovalNotices notices;
     private final Part<NamedCluster> crdt;
     private final Part<PeerNames> names;
-    private final Part<TrustPolicy> trust;
     private final Part<ClusterConfig> config;
     private final TrustTables tables;
     private final Queries queries;
@@ -56,10 +57,10 @@ final class CrdtRemovals {
     CrdtRemovals(LocalPeer peer, MemberList members, RemovalNotices notices) {
         self = peer.id();
         this.members = members;
+        snapshots = MemberSnapshots.of(peer);
         this.notices = notices;
         crdt = peer.part(NamedCluster.class);
         names = peer.part(PeerNames.class);
-        trust = peer.part(TrustPolicy.class);
         config = peer.part(ClusterConfig.class);
         tables = new TrustTables(peer.parts());
         queries = new Queries(peer.parts());
@@ -92,16 +93,16 @@ final class CrdtRemovals {
 
     /** Whether {@link #remove} applies: the peer is another Pinion peer that writes to this CRDT cluster. */
     boolean covers(PeerId peer) {
-        return crdt.now() != null && members.isAnnouncedWriter(peer);
+        return crdt.now() != null && snapshots.snapshot().isAnnouncedWriter(peer);
     }
 
     /** Whether a removal would end this peer's acceptance of another one's writes. */
     boolean endsWritesOf(PeerId peer) {
-        return covers(peer) && trust.get().isTrusted(peer);
+        return covers(peer) && snapshots.withTrust(Set.of(peer)).of(peer).trusted();
     }
 
     boolean wasRemoved(PeerId peer) {
-        return members.wasRemoved(peer);
+        return snapshots.snapshot().wasRemoved(peer);
     }
 
     private boolean canRecord() {
@@ -110,7 +111,7 @@ final class CrdtRemovals {
 
     /** Fails before a drain if {@link #remove} would fail after it, or would leave the cluster to a peer that is no member. */
     void checkRemovable(PeerId peer) {
-        if (members.wasRemoved(self)) {
+        if (snapshots.snapshot().wasRemoved(self)) {
             throw new ClusterException(
                     ErrorCode.FORBIDDEN,
                     peer + " was not removed: this peer is no member any more; run the removal at a member");
@@ -126,7 +127,7 @@ final class CrdtRemovals {
         boolean secretAdmits = config.get().joining().admitsBySecret() && !tables.hasAdmissionEnded();
         members.remove(peer, running, true);
         notices.send();
-        return (members.trustsEverybody()
+        return (snapshots.snapshot().trustsEverybody()
                         ? "removed, but consensus.crdt.trusted_peers is \"*\", so it can still write and is a member again if it restarts"
                         : "removed and distrusted")
                 + (running ? "; stop its daemon now" : "; it was unreachable, so changes that only it has are given up")
@@ -138,14 +139,16 @@ final class CrdtRemovals {
 
     /** Takes an unreachable peer of IPFS Cluster or a follower off the list until its next ping. Its trust stays. */
     void forget(PeerId peer) {
-        if (canRecord() && members.remembered().contains(peer)) {
+        if (canRecord() && snapshots.snapshot().remembered().contains(peer)) {
             members.remove(peer, false, false);
         }
     }
 
     /** Takes this peer, which is shutting down, off the list until its next start. */
     void leave() {
-        if (canRecord() && !members.remembered().isEmpty() && !members.wasRemoved(self)) {
+        if (canRecord()
+                && !snapshots.snapshot().remembered().isEmpty()
+                && !snapshots.snapshot().wasRemoved(self)) {
             members.remove(self, true, false);
         }
     }

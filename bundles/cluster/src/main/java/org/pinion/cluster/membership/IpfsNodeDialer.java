@@ -25,12 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.pinion.cluster.common.ContentRecipientService;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.heartbeat.ClusterMembership;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
@@ -41,6 +41,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinRetries;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.MemberState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,10 +58,9 @@ final class IpfsNodeDialer implements ProblemSource {
     private static final int REPORTED_FAILURES = 4;
 
     private final LocalPeer peer;
-    private final Part<TrustPolicy> trust;
     private final Part<PeerNames> names;
     private final Part<IpfsConnector> connector;
-    private final ContentRecipientService recipients;
+    private final MemberSnapshots snapshots;
     private final LastingProblem apart;
     private final Part<PinTracker> tracker;
     private final Part<IpfsSwarm> swarm;
@@ -81,10 +81,9 @@ final class IpfsNodeDialer implements ProblemSource {
 
     IpfsNodeDialer(LocalPeer peer, Executor lane) {
         this.peer = peer;
-        trust = peer.part(TrustPolicy.class);
         names = peer.part(PeerNames.class);
         connector = peer.part(IpfsConnector.class);
-        recipients = new ContentRecipientService(peer);
+        snapshots = MemberSnapshots.of(peer);
         apart = new LastingProblem("ipfs-apart", Duration.ZERO, peer.executors());
         tracker = peer.part(PinTracker.class);
         swarm = peer.part(IpfsSwarm.class);
@@ -124,22 +123,22 @@ final class IpfsNodeDialer implements ProblemSource {
 
     private void introduceMembers() {
         if (swarm.now() instanceof MemberLinks links) {
+            ClusterMembership now = snapshots.refreshed(nodes.keySet());
             List<MemberLinks.Member> members = new ArrayList<>();
             for (Map.Entry<PeerId, Node> one : nodes.entrySet()) {
                 members.add(new MemberLinks.Member(
                         one.getKey(),
                         one.getValue().id(),
                         one.getValue().addresses(),
-                        isTrusted(one.getKey()),
-                        recipients.keepsContentPrivate(one.getKey())));
+                        now.of(one.getKey()).trusted(),
+                        now.keepsContentPrivate(one.getKey())));
             }
             links.setMembers(members);
         }
     }
 
     private boolean isTrusted(PeerId member) {
-        TrustPolicy policy = trust.now();
-        return policy != null && policy.isTrusted(member);
+        return snapshots.covering(Set.of(member)).of(member).trusted();
     }
 
     /** Dials all nodes, because this peer's IPFS node was replaced and has no connections. */
@@ -197,7 +196,8 @@ final class IpfsNodeDialer implements ProblemSource {
             return null;
         }
         String other = name(members.get(0));
-        if (!recipients.contains(members.get(0))) {
+        MemberState state = snapshots.covering(nodes.keySet()).of(members.get(0));
+        if (state.isInCluster() && !state.mayHoldContent()) {
             return other + " gets no content from " + name(peer.id())
                     + ", because it is not private; run \"config set cluster.private true\", which needs the embedded node of 0.2.0 there";
         }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.NonBlockingCalls;
 import org.pinion.cluster.common.RpcFailures;
+import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.heartbeat.IpfsIdCache;
 import org.pinion.cluster.heartbeat.MemberList;
@@ -139,15 +140,16 @@ final class PeersService implements Peers {
                     .forEach((peer, reason) -> answers.putIfAbsent(
                             peer, CompletableFuture.completedFuture(PeerInfo.failed(peer, reason))));
         }
-        memberList.current().stream()
-                .filter(member -> !memberList.isAlive(member))
+        ClusterMembership now = memberList.snapshot();
+        now.current().stream()
+                .filter(member -> !now.of(member).online())
                 .forEach(member -> answers.putIfAbsent(member, CompletableFuture.completedFuture(offline(member))));
         return new Answers(answers.values().iterator());
     }
 
     private List<PeerId> listed(Consensus running) {
         return running.peers().stream()
-                .filter(peer -> peer.equals(self) || !memberList.wasRemoved(peer))
+                .filter(peer -> peer.equals(self) || !memberList.snapshot().wasRemoved(peer))
                 .toList();
     }
 

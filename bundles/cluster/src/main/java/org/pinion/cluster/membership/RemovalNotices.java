@@ -19,14 +19,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
+import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.part.Part;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -42,7 +41,6 @@ final class RemovalNotices implements ProblemSource {
     private final PeerId self;
     private final Executors executors;
     private final MemberList members;
-    private final Part<TrustPolicy> trust;
     private final Queries queries;
     private final LastingProblem problem;
     private volatile @Nullable Long receivedNanos;
@@ -51,7 +49,6 @@ final class RemovalNotices implements ProblemSource {
         self = peer.id();
         executors = peer.executors();
         this.members = members;
-        trust = peer.part(TrustPolicy.class);
         problem = new LastingProblem(ProblemCodes.TRUST_MISSING, Duration.ZERO, executors);
         queries = new Queries(peer.parts());
         queries.answer(NOTICE, (caller, request) -> {
@@ -62,9 +59,11 @@ final class RemovalNotices implements ProblemSource {
 
     /** Notifies the removed peers that ping and are distrusted. Blocks for two seconds at most. */
     void send() {
-        TrustPolicy policy = trust.now();
-        List<PeerId> running = members.removed().stream()
-                .filter(peer -> policy != null && !policy.isTrusted(peer) && members.isAlive(peer))
+        ClusterMembership now = members.snapshot();
+        List<PeerId> running = now.removed().stream()
+                .filter(peer -> now.knowsTrust()
+                        && !now.of(peer).trusted()
+                        && now.of(peer).online())
                 .toList();
         if (!running.isEmpty()) {
             queries.askAll(running, NOTICE, Query.EMPTY);

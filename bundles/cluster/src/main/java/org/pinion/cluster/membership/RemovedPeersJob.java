@@ -81,7 +81,7 @@ final class RemovedPeersJob {
         if (current == null) {
             return;
         }
-        Set<PeerId> removedNow = list.removed();
+        Set<PeerId> removedNow = list.snapshot().removed();
         if (!removedNow.equals(removed)) {
             removedNow.stream()
                     .filter(peer -> !removed.contains(peer) && !peer.equals(self))

@@ -110,7 +110,7 @@ public final class OverviewEndpoint implements EndpointProvider, FreeSpace {
                 .filter(peer -> peer.outcome().equals("unreachable"))
                 .map(PeerJobs::peer)
                 .collect(Collectors.toSet());
-        List<OverviewMember> rows = members.current().stream()
+        List<OverviewMember> rows = members.snapshot().current().stream()
                 .filter(peer -> writers.contains(peer)
                         || !names.isAlive(peer)
                         || (peer.equals(local.id()) && !settings.followerMode()))
@@ -167,7 +167,7 @@ public final class OverviewEndpoint implements EndpointProvider, FreeSpace {
 
     private String state(PeerId peer) {
         ReplicaController controller = local.part(ReplicaController.class).now();
-        if (members.wasRemoved(peer)) {
+        if (members.snapshot().wasRemoved(peer)) {
             return "removed";
         }
         if (controller == null || !controller.isLeaving(peer)) {
@@ -178,7 +178,7 @@ public final class OverviewEndpoint implements EndpointProvider, FreeSpace {
 
     private Optional<PeerSpace> space(PeerId peer) {
         PeerSpaces spaces = local.part(PeerSpaces.class).now();
-        return spaces == null || !members.isAlive(peer) ? Optional.empty() : spaces.of(peer);
+        return spaces == null || !members.snapshot().of(peer).online() ? Optional.empty() : spaces.of(peer);
     }
 
     private static Set<PeerId> writers(List<PeerNames.Member> live) {

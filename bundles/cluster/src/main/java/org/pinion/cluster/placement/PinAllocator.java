@@ -21,15 +21,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.Registrations;
+import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.ComponentSwaps;
 import org.pinion.cluster.heartbeat.FullPeers;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.cluster.stored.StorageRule;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -51,8 +51,8 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.toolkit.internal.ContentRecipients;
 import org.pinion.toolkit.internal.CopyCosts;
+import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;
 
@@ -61,12 +61,11 @@ public final class PinAllocator implements Placement {
     /** The least time that metrics are given to arrive after a component was replaced. */
     private static final Duration MIN_SWAP_GRACE = Duration.ofSeconds(5);
 
-    private final PeerId self;
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<Monitor> monitor;
     private final Part<Allocator> allocator;
-    private final AllocationEligibility eligibility;
+    private final MemberSnapshots snapshots;
     private final ComponentSwaps swaps;
     private final FullPeers fullPeers;
     private final RuleLookup rules;
@@ -86,12 +85,11 @@ public final class PinAllocator implements Placement {
     public record Allocated(Pin pin, Set<PeerId> candidates) {}
 
     PinAllocator(LocalPeer peer) {
-        self = peer.id();
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         monitor = peer.part(Monitor.class);
         allocator = peer.part(Allocator.class);
-        eligibility = new AllocationEligibility(peer);
+        snapshots = MemberSnapshots.of(peer);
         swaps = new ComponentSwaps(peer);
         fullPeers = new FullPeers(peer);
         rules = new RuleLookup(peer);
@@ -109,7 +107,6 @@ public final class PinAllocator implements Placement {
 
     void register(Registrations services) {
         services.add(Placement.class, this);
-        services.add(ContentRecipients.class, eligibility::mayGetContent);
     }
 
     @Override
@@ -143,9 +140,11 @@ public final class PinAllocator implements Placement {
 
     /** The live members. This peer needs no ping, because its first one can wait for the IPFS node after it is ready. */
     public List<PeerId> everywhere() {
-        return Stream.concat(monitor.get().latest("ping").stream().map(Metric::peer), Stream.of(self))
-                .distinct()
-                .filter(eligibility.members())
+        // Without the monitor all other peers would seem offline.
+        var unused = monitor.get();
+        return snapshots.snapshot().peers().stream()
+                .filter(state -> state.online() && state.mayHoldContent())
+                .map(MemberState::peer)
                 .toList();
     }
 
@@ -284,38 +283,24 @@ public final class PinAllocator implements Placement {
     /** The peers that may be allocated a pin now, with the metrics that the allocator needs. */
     private Map<PeerId, Map<String, Metric>> candidates(Set<PeerId> avoid, ClusterSettings settings) {
         Monitor monitor = this.monitor.get();
-        Predicate<PeerId> eligible = eligibility.filter(settings);
-        Instant now = executors.clock().instant();
-        return AllocationRules.withAllMetrics(
-                allocator.get().metrics(),
-                monitor::latest,
-                peer -> !avoid.contains(peer) && eligible.test(peer) && !isDead(monitor, peer, now));
-    }
-
-    /** The informers' metrics of a dead peer can outlive its ping. */
-    private static boolean isDead(Monitor monitor, PeerId peer, Instant now) {
-        return monitor.latest("ping", peer)
-                .filter(ping -> ping.isDiscardable(now))
-                .isPresent();
+        Map<PeerId, Map<String, Metric>> measured = AllocationRules.withAllMetrics(
+                allocator.get().metrics(), monitor::latest, peer -> !avoid.contains(peer));
+        ClusterMembership now = settings.pinOnly() == ClusterSettings.PinOnly.ALL
+                ? snapshots.covering(measured.keySet())
+                : snapshots.withTrust(measured.keySet());
+        measured.keySet()
+                .removeIf(
+                        peer -> !now.allocationRefusal(peer, settings.pinOnly()).isEmpty());
+        return measured;
     }
 
     /** Why a peer is no candidate, as words that follow its name. */
     private String exclusion(PeerId peer, ClusterSettings settings) {
         Monitor monitor = this.monitor.get();
         Instant now = executors.clock().instant();
-        if (isDead(monitor, peer, now)) {
-            return "is offline";
-        }
-        if (!eligibility.mayGetContent(peer)) {
-            return "is not a trusted peer with cluster.private";
-        }
-        if (!eligibility.members().test(peer)) {
-            return "is not a member of this cluster";
-        }
-        if (!eligibility.filter(settings).test(peer)) {
-            return settings.pinOnly() == ClusterSettings.PinOnly.TRUSTED
-                    ? "is not trusted, and pin_only_on_trusted_peers is set"
-                    : "is trusted, and pin_only_on_untrusted_peers is set";
+        String refusal = snapshots.covering(Set.of(peer)).allocationRefusal(peer, settings.pinOnly());
+        if (!refusal.isEmpty()) {
+            return refusal;
         }
         List<String> missing = allocator.get().metrics().stream()
                 .filter(name -> monitor.latest(name, peer)

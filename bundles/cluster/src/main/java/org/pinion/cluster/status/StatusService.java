@@ -184,7 +184,7 @@ public final class StatusService implements PinStatuses, InlineCapable {
             if (list == null
                     || isFollower()
                     || !filter.matches(TrackerStatus.CLUSTER_ERROR)
-                    || asked.containsAll(list.remembered())) {
+                    || asked.containsAll(list.snapshot().remembered())) {
                 return answers;
             }
             return new AbsentPeers(

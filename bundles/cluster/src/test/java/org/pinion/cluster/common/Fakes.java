@@ -71,6 +71,10 @@ import org.pinion.toolkit.internal.MemberAgreement;
 public final class Fakes {
     public static final PeerId SELF = peer(1);
 
+    /** A plain policy such as {@link FakeConsensus} does not trust everybody once it distrusts this ID. */
+    public static final PeerId STRANGER =
+            PeerId.ofBytes(Multihash.sha256(new byte[0]).bytes());
+
     public final ManualExecutors executors = new ManualExecutors();
     public final ProblemSources problems = new ProblemSources();
     public final TestServices services = new TestServices();
@@ -140,7 +144,13 @@ public final class Fakes {
                 ClusterConfig.class,
                 stub(
                         ClusterConfig.class,
-                        Map.of("settings", none -> settings(false, true), "joining", none -> joining)));
+                        Map.of(
+                                "settings",
+                                none -> settings(false, true),
+                                "joining",
+                                none -> joining,
+                                "isPrivate",
+                                none -> false)));
     }
 
     public static ClusterSettings settings(boolean follower, boolean disableRepinning) {

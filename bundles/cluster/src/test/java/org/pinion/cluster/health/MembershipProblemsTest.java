@@ -41,7 +41,6 @@ import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.NamedCluster.Affiliation;
 import org.pinion.spi.rpc.RpcException;
-import org.pinion.toolkit.internal.TrustTables;
 
 /** Peers of another cluster, missing trust and duplicated identities. */
 class MembershipProblemsTest {
@@ -93,8 +92,8 @@ class MembershipProblemsTest {
                 .withProfile(Pings.WRITER)
                 .toJson();
         assertThat(PingValue.parse(ping).profile()).isEqualTo(Pings.WRITER);
-        assertThat(PingValue.namesAnotherCluster(ping, "crdt:ours")).isFalse();
-        assertThat(PingValue.namesAnotherCluster(ping, "crdt:our")).isTrue();
+        assertThat(PingValue.parse(ping).namesCluster("crdt:ours")).isTrue();
+        assertThat(PingValue.parse(ping).namesCluster("crdt:our")).isFalse();
     }
 
     @Test
@@ -103,7 +102,7 @@ class MembershipProblemsTest {
         join(peer(2), Pings.FOLLOWER);
         join(peer(3), MemberProfile.UNKNOWN);
         join(peer(4), Pings.WRITER);
-        fakes.consensus.distrusted.addAll(List.of(peer(2), peer(3), peer(4), TrustTables.STRANGER));
+        fakes.consensus.distrusted.addAll(List.of(peer(2), peer(3), peer(4), Fakes.STRANGER));
         watch.start();
         assertThat(problems())
                 .singleElement()
@@ -149,7 +148,7 @@ class MembershipProblemsTest {
                 .contains(peer(2).toString())
                 .doesNotContain(peer(3).toString());
 
-        fakes.consensus.distrusted.add(TrustTables.STRANGER);
+        fakes.consensus.distrusted.add(Fakes.STRANGER);
         assertThat(problems()).as("a list may name a follower on purpose").isEmpty();
     }
 

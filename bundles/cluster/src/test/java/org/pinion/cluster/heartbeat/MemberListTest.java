@@ -68,7 +68,7 @@ class MemberListTest {
         assertThat(names.members()).containsExactlyInAnyOrder(Fakes.SELF, peer(2), peer(3));
 
         fakes.executors.advance(Duration.ofHours(25));
-        assertThat(list.remembered()).containsExactly(peer(2));
+        assertThat(list.snapshot().remembered()).containsExactly(peer(2));
         assertThat(names.resolve("name")).isEqualTo(peer(2));
     }
 
@@ -90,7 +90,7 @@ class MemberListTest {
         start();
         start();
 
-        assertThat(list.remembered()).containsExactly(peer(2), peer(3));
+        assertThat(list.snapshot().remembered()).containsExactly(peer(2), peer(3));
         assertThat(names.name(peer(2))).isEqualTo("rack 1\nMünchen");
     }
 
@@ -109,9 +109,9 @@ class MemberListTest {
         start();
         ping(peer(2), Pings.WRITER);
         ping(peer(2), MemberProfile.UNKNOWN.withRun("while its consensus restarts"));
-        assertThat(list.isAnnouncedWriter(peer(2))).isTrue();
+        assertThat(list.snapshot().isAnnouncedWriter(peer(2))).isTrue();
 
         ping(peer(2), MemberProfile.UNKNOWN);
-        assertThat(list.isAnnouncedWriter(peer(2))).isFalse();
+        assertThat(list.snapshot().isAnnouncedWriter(peer(2))).isFalse();
     }
 }

@@ -36,7 +36,6 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.toolkit.internal.RemovalState;
-import org.pinion.toolkit.internal.TrustTables;
 
 class RemovalAgreementTest {
     private static final PeerId B = peer(2);
@@ -53,7 +52,7 @@ class RemovalAgreementTest {
     @BeforeEach
     void provideServices() {
         Pings.underCrdt(fakes);
-        fakes.consensus.distrust(TrustTables.STRANGER);
+        fakes.consensus.distrust(Fakes.STRANGER);
         fakes.services.put(Datastore.class, new TrackerFakes.Store());
         fakes.services.put(RecordSync.class, sync);
         fakes.services.put(

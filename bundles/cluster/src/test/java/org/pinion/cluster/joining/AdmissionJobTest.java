@@ -62,7 +62,6 @@ class AdmissionJobTest extends JoiningFixture {
 
     @BeforeEach
     void provideSecret() {
-        fakes.services.put(MemberList.class, members);
         fakes.services.put(AuditLog.class, entry -> audited.add(entry.action()));
         fakes.services.put(
                 Secrets.class, stub(Secrets.class, Map.of("clusterSecret", none -> Optional.ofNullable(secret))));

@@ -172,7 +172,7 @@ class PeerRemoverTest {
 
     private void underCrdt(MemberProfile other) {
         Pings.underCrdt(fakes);
-        fakes.consensus.distrust(TrustTables.STRANGER);
+        fakes.consensus.distrust(Fakes.STRANGER);
         Pings.give(fakes, B, other);
         members.received(fakes.monitor.latest("ping", B).orElseThrow());
     }
@@ -286,7 +286,7 @@ class PeerRemoverTest {
             assertThatThrownBy(removal::next).hasMessage("refused");
         }
         assertThat(steps).containsExactly("drain", "replace");
-        assertThat(members.removed()).isEmpty();
+        assertThat(members.snapshot().removed()).isEmpty();
     }
 
     @Test
@@ -296,7 +296,7 @@ class PeerRemoverTest {
         assertThatThrownBy(() -> remove(B, true)).hasMessage("refused");
 
         assertThat(steps).containsExactly("forget", "drop");
-        assertThat(members.removed()).containsExactly(B);
+        assertThat(members.snapshot().removed()).containsExactly(B);
         assertThat(new TrustTables(fakes.peer.parts()).of(B)).isEmpty();
     }
 
@@ -315,11 +315,11 @@ class PeerRemoverTest {
         underCrdt(Pings.WRITER);
         drainPins = 3;
         assertThatThrownBy(() -> remover.leave(Duration.ofSeconds(2))).hasMessageContaining("is still a member");
-        assertThat(members.removed()).isEmpty();
+        assertThat(members.snapshot().removed()).isEmpty();
 
         remover.leave(Duration.ofMillis(2750));
 
-        assertThat(members.removed()).containsExactly(SELF);
+        assertThat(members.snapshot().removed()).containsExactly(SELF);
         assertThatThrownBy(() -> remover.remove(B)).hasMessageContaining("no member any more");
     }
 
@@ -411,7 +411,7 @@ class PeerRemoverTest {
 
         query(B, "members.leave");
 
-        assertThat(members.removed()).containsExactly(B);
+        assertThat(members.snapshot().removed()).containsExactly(B);
         assertThat(queries).containsExactly("members.removed");
     }
 
@@ -426,7 +426,7 @@ class PeerRemoverTest {
         members.remove(SELF, true, true);
 
         assertThatThrownBy(() -> removal.take(10)).hasMessageContaining("no member any more");
-        assertThat(members.removed()).containsExactly(SELF);
+        assertThat(members.snapshot().removed()).containsExactly(SELF);
     }
 
     @Test

@@ -63,9 +63,19 @@ public record TrustRecord(PeerId peer, boolean trusted) {
      * @param tables opens a cursor over all rows of a table
      */
     public static Map<PeerId, Boolean> readInForce(Function<String, Cursor<ClusterRecord>> tables) {
-        Map<PeerId, Boolean> trust = readAll(tables.apply(TABLE));
-        tables.apply(REMOVALS_TABLE)
-                .forEach(row -> ofRemoval(row.key()).ifPresent(removal -> trust.put(removal.peer, false)));
+        return inForce(
+                readAll(tables.apply(TABLE)), tables.apply(REMOVALS_TABLE).map(ClusterRecord::key));
+    }
+
+    /**
+     * As {@link #readInForce}, for a caller that reads the tables itself.
+     *
+     * @param records the rows of {@link #TABLE}
+     * @param removalKeys the keys of {@link #REMOVALS_TABLE}; the cursor is closed
+     */
+    public static Map<PeerId, Boolean> inForce(Map<PeerId, Boolean> records, Cursor<String> removalKeys) {
+        Map<PeerId, Boolean> trust = new TreeMap<>(records);
+        removalKeys.forEach(key -> ofRemoval(key).ifPresent(removal -> trust.put(removal.peer, false)));
         return trust;
     }
 

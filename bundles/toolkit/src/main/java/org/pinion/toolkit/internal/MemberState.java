@@ -34,8 +34,18 @@ public record MemberState(PeerId peer, String name, Role role, boolean trusted, 
         FOLLOWER,
         /** It was removed and has not returned. */
         REMOVED,
-        /** It belongs to another cluster. */
+        /** It belongs to another cluster, or is not in the Raft configuration. */
         FOREIGN
+    }
+
+    /** Whether it shares the pin set, as a member or a follower. */
+    public boolean isInCluster() {
+        return role != Role.REMOVED && role != Role.FOREIGN;
+    }
+
+    /** Whether it may change the pin set, and this peer accepts those changes. */
+    public boolean writes() {
+        return trusted && (role == Role.MEMBER || role == Role.UNDECLARED);
     }
 
     /** Whether it may be allocated pins and be sent their blocks. */

@@ -22,6 +22,6 @@ public interface Members {
     /** The current snapshot. Read it once for each decision. */
     MembershipSnapshot snapshot();
 
-    /** Calls a listener, which must not block, whenever the snapshot may have changed. */
+    /** Calls a listener, which must not block, whenever the snapshot may have changed, and at the latest with the next ping. */
     Cancellable listen(Runnable changed);
 }

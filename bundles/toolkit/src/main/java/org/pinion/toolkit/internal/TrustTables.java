@@ -17,9 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
@@ -47,10 +45,6 @@ public final class TrustTables {
     private static final Table<String> ADMISSION = Table.of(TrustRecord.ADMISSION_TABLE, RowCodec.TEXT)
             .withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true));
 
-    /** No key has this ID, so nobody can have listed it. */
-    public static final PeerId STRANGER =
-            PeerId.ofBytes(Multihash.sha256(new byte[0]).bytes());
-
     private final TableRows<TrustRecord> peers;
     private final TableRows<String> removals;
     private final TableRows<String> admission;
@@ -65,16 +59,12 @@ public final class TrustTables {
         history = parts.of(RemovalState.class);
     }
 
-    /** Whether a policy trusts everybody, so that these records have no effect on it. Never blocks. */
-    public static boolean trustsEverybody(TrustPolicy policy) {
-        return policy.isTrusted(STRANGER);
-    }
-
     /** Whether the records trust a peer; empty if they do not mention it. */
     public Optional<Boolean> of(PeerId peer) {
-        return removalsOf(peer).take(1).isEmpty()
-                ? peers.get(peer.toString()).map(TrustRecord::trusted)
-                : Optional.of(false);
+        Map<PeerId, Boolean> row = peers.get(peer.toString())
+                .map(found -> Map.of(peer, found.trusted()))
+                .orElse(Map.of());
+        return Optional.ofNullable(TrustRecord.inForce(row, removalsOf(peer)).get(peer));
     }
 
     private Cursor<String> removalsOf(PeerId peer) {
@@ -85,9 +75,7 @@ public final class TrustTables {
     public Map<PeerId, Boolean> peers() {
         Map<PeerId, Boolean> all = new TreeMap<>();
         peers.scan("").forEach(row -> all.put(row.peer(), row.trusted()));
-        removals.keys("")
-                .forEach(key -> TrustRecord.ofRemoval(key).ifPresent(removal -> all.put(removal.peer(), false)));
-        return all;
+        return TrustRecord.inForce(all, removals.keys(""));
     }
 
     /** Trusts a peer, unless it was removed. */

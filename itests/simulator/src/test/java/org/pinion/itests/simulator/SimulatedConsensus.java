@@ -21,11 +21,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.pinion.consensus.common.ChangeFeed;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
@@ -34,7 +36,9 @@ import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.TrustSource;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.owner.PinTerms;
@@ -45,7 +49,7 @@ import org.pinion.state.ProtobufPinCodec;
 
 /** What the simulated CRDT and Raft have in common. Both keep the real rows on the peer's disk. */
 abstract class SimulatedConsensus extends StoredRecords
-        implements Consensus, ConditionalConsensus, Membership, TrustPolicy {
+        implements Consensus, ConditionalConsensus, Membership, TrustPolicy, TrustSource {
 
     final SimulatedProcess process;
     final SimulatedPeer peer;
@@ -54,6 +58,8 @@ abstract class SimulatedConsensus extends StoredRecords
     final PinCodec codec = new ProtobufPinCodec();
     final ChangeFeed feed;
     final RecordFeed recordFeed;
+    private List<Object> listedFor = List.of();
+    private TrustInForce listed;
 
     SimulatedConsensus(SimulatedProcess process, PinStateComponent state) {
         this.process = process;
@@ -62,6 +68,22 @@ abstract class SimulatedConsensus extends StoredRecords
         cluster = peer.cluster;
         feed = new ChangeFeed(() -> process.all(PinsetListener.class));
         recordFeed = new RecordFeed(this::recordListeners);
+    }
+
+    /** {@link SimulatedPeer#trusts} as the value of {@code trusted_peers}. */
+    TrustInForce listed() {
+        List<Object> now = List.of(peer.trusts, cluster.peers.size(), cluster.joining);
+        if (!now.equals(listedFor)) {
+            listedFor = now;
+            listed = new TrustInForce(
+                    peer.trusts.test(
+                            PeerId.ofBytes(Multihash.sha256(new byte[0]).bytes())),
+                    cluster.peers.stream()
+                            .map(other -> other.id)
+                            .filter(peer.trusts)
+                            .collect(Collectors.toSet()));
+        }
+        return listed;
     }
 
     List<RecordListener> recordListeners() {

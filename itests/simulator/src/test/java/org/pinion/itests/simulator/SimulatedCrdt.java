@@ -14,6 +14,7 @@
 package org.pinion.itests.simulator;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.health.Problem;
@@ -55,7 +57,6 @@ import org.pinion.spi.records.RecordSync;
 import org.pinion.state.PinStateComponent;
 import org.pinion.toolkit.internal.MemberAgreement;
 import org.pinion.toolkit.internal.RemovalState;
-import org.pinion.toolkit.internal.TrustTables;
 
 /** The real replica of the Merkle-CRDT, whose nodes travel through a {@link ReplicationLog}, and the real log of records. */
 final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, RecordSync, RemovalState, ProblemSource {
@@ -73,6 +74,7 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     private final List<PeerId> bootstrap =
             peer.bootstrap.stream().map(contact -> contact.id).toList();
 
+    private TrustInForce configured;
     private boolean received;
     private boolean postponed;
 
@@ -259,10 +261,14 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     }
 
     @Override
-    public boolean isTrusted(PeerId other) {
-        boolean listed = bootstrap.contains(other) || peer.trusts.test(other);
-        trusted.configure(listing(peer.trusts.test(TrustTables.STRANGER), listed ? Set.of(other) : Set.of()));
-        return trusted.isTrusted(other);
+    public TrustInForce inForce() {
+        if (!listed().equals(configured)) {
+            configured = listed();
+            Set<PeerId> peers = new HashSet<>(configured.peers());
+            peers.addAll(bootstrap);
+            trusted.configure(listing(configured.everybody(), peers));
+        }
+        return trusted.inForce();
     }
 
     private static CrdtSettings listing(boolean everybody, Set<PeerId> peers) {

@@ -68,6 +68,8 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
         Peerstore peerstore = stub(
                 Peerstore.class,
                 Map.of(
+                        "protocols",
+                        id -> Set.of(),
                         "info",
                         id -> Optional.of(new PeerInfo((PeerId) id[0], Set.of(), List.of(), "pinion/simulated", ""))));
         Registration ignored = () -> {};

@@ -37,6 +37,7 @@ import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.consensus.QuorumState;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
@@ -149,8 +150,8 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     }
 
     @Override
-    public boolean isTrusted(PeerId other) {
-        return peer.trusts.test(other) || cluster.joining;
+    public TrustInForce inForce() {
+        return cluster.joining ? TrustInForce.EVERYBODY : listed();
     }
 
     @Override

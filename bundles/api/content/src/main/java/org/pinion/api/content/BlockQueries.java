@@ -26,6 +26,7 @@ import org.pinion.json.document.DocumentField;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -55,9 +56,13 @@ final class BlockQueries {
     /** Offers this peer's blocks to the others. */
     static void answer(ContentServices services) {
         services.queries().answerWithStream(BLOCK, (caller, request) -> {
-            if (!services.recipients().get().contains(caller)) {
+            MemberState state = services.membership().get().snapshot().of(caller);
+            if (!state.mayHoldContent()) {
                 throw new ClusterException(
-                        ErrorCode.FORBIDDEN, "this cluster is private; set cluster.private on peer " + caller + " too");
+                        ErrorCode.FORBIDDEN,
+                        state.isInCluster()
+                                ? "this cluster is private; set cluster.private on peer " + caller + " too"
+                                : "peer " + caller + " gets no content, because it " + state.contentRefusal());
             }
             return Cursor.of(pieces(services, request));
         });

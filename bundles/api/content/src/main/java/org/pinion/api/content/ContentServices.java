@@ -35,7 +35,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.guard.Guards;
-import org.pinion.toolkit.internal.ContentRecipients;
+import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.query.Queries;
 
 /**
@@ -54,7 +54,7 @@ record ContentServices(
         Queries queries,
         Part<PeerNames> names,
         Part<Peers> peers,
-        Part<ContentRecipients> recipients,
+        Part<Members> membership,
         ContentNames contentNames,
         Part<NameResolver> resolver) {
     static ContentServices of(PeerId self, Executors executors, Parts parts) {
@@ -70,7 +70,7 @@ record ContentServices(
                 new Queries(parts),
                 parts.of(PeerNames.class),
                 parts.of(Peers.class),
-                parts.of(ContentRecipients.class),
+                parts.of(Members.class),
                 new ContentNames(parts),
                 parts.of(NameResolver.class));
     }

@@ -80,7 +80,9 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.state.PinIndexes;
-import org.pinion.toolkit.internal.ContentRecipients;
+import org.pinion.toolkit.internal.MemberState;
+import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.MembershipSnapshot;
 
 /**
  * Three peers with the real content bundle over blockstores in memory. The first one has the real REST API on a socket, and
@@ -130,7 +132,16 @@ final class ReadingCluster implements AutoCloseable {
                 case "resolve" -> member((String) arguments[0]);
                 default -> "peer" + peers.indexOf(peer((PeerId) arguments[0]));
             }));
-            services.put(ContentRecipients.class, caller -> !isPrivate);
+            MembershipSnapshot membership = fake(
+                    MembershipSnapshot.class,
+                    (method, arguments) -> new MemberState(
+                            (PeerId) arguments[0],
+                            "caller",
+                            MemberState.Role.MEMBER,
+                            true,
+                            true,
+                            isPrivate ? "is not private" : ""));
+            services.put(Members.class, fake(Members.class, (method, arguments) -> membership));
             services.put(PeerQueries.class, new Queries());
             api = new ContentApi(services.context(), secrets(id), executors);
         }

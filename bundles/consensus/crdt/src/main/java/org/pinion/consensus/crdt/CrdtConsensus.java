@@ -78,8 +78,10 @@ import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.TrustSource;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
@@ -128,7 +130,7 @@ public final class CrdtConsensus
         implements Consensus,
                 ConditionalConsensus,
                 Membership,
-                TrustPolicy,
+                TrustSource,
                 History,
                 NamedCluster,
                 RemovalState,
@@ -474,8 +476,8 @@ public final class CrdtConsensus
     }
 
     @Override
-    public boolean isTrusted(PeerId other) {
-        return trust.isTrusted(other);
+    public TrustInForce inForce() {
+        return trust.inForce();
     }
 
     @Override

@@ -66,7 +66,9 @@ import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.consensus.QuorumState;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.TrustSource;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.exec.Executors;
@@ -108,7 +110,7 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
 public final class RaftConsensus extends StoredRecords
-        implements Consensus, ConditionalConsensus, Membership, TrustPolicy, Quorum, ProblemSource, FigureSource {
+        implements Consensus, ConditionalConsensus, Membership, TrustSource, Quorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(5);
     private static final Duration MAX_START_WAIT = Duration.ofSeconds(5);
@@ -395,8 +397,8 @@ public final class RaftConsensus extends StoredRecords
     }
 
     @Override
-    public boolean isTrusted(PeerId other) {
-        return true;
+    public TrustInForce inForce() {
+        return TrustInForce.EVERYBODY;
     }
 
     @Override

@@ -27,7 +27,7 @@ import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.internal.BlockLeaseProtocol;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retain;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retained;
-import org.pinion.toolkit.internal.ContentRecipients;
+import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -41,13 +41,13 @@ final class BlockLeaseService implements AutoCloseable {
 
     private final CurrentRepo repos;
     private final Guards guards;
-    private final Part<ContentRecipients> recipients;
+    private final Part<Members> members;
     private final Job expiry;
 
     BlockLeaseService(CurrentRepo repos, Guards guards, Parts parts, Executors executors) {
         this.repos = repos;
         this.guards = guards;
-        recipients = parts.of(ContentRecipients.class);
+        members = parts.of(Members.class);
         expiry =
                 Job.define("ipfs.leases", JobScope.EVERY_PEER, parts, executors).build(this::expire);
         expiry.wakeAfter(EXPIRY_INTERVAL);
@@ -63,7 +63,7 @@ final class BlockLeaseService implements AutoCloseable {
     }
 
     private Retained retain(PeerId caller, Retain request) {
-        boolean allowed = recipients.get().contains(caller);
+        boolean allowed = members.get().snapshot().of(caller).mayHoldContent();
         Denylist denylist = guards.denylist();
         return repos.get()
                 .blocks()

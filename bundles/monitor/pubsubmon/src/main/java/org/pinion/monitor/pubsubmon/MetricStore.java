@@ -45,7 +45,11 @@ final class MetricStore {
     private final Bounds bounds;
     private final SortedMap<String, Map<PeerId, Window>> windows = new TreeMap<>();
     private final Map<PeerId, Integer> namesOfPeers = new HashMap<>();
+    private final Map<String, Usable> usableByName = new HashMap<>();
     private long bytes;
+
+    /** A result of {@link #latest(String, Instant)}, and the Unix times in nanoseconds between which it holds. */
+    private record Usable(List<Metric> metrics, long from, long until) {}
 
     /**
      * What is kept at most.
@@ -80,6 +84,7 @@ final class MetricStore {
             namesOfPeers.merge(metric.peer(), 1, Integer::sum);
         }
         bytes += window.add(metric);
+        usableByName.remove(metric.name());
         if (bytes > bounds.bytes) {
             shrink();
         }
@@ -125,6 +130,7 @@ final class MetricStore {
         Window gone = peers.remove(peer);
         if (gone != null) {
             bytes -= gone.bytes();
+            usableByName.remove(gone.latest().name());
             namesOfPeers.computeIfPresent(peer, (id, names) -> names > 1 ? names - 1 : null);
         }
     }
@@ -133,13 +139,23 @@ final class MetricStore {
         return BYTES_PER_METRIC + metric.name().length() + (long) metric.value().length();
     }
 
-    /** Each peer's latest metric of that name if it may be used, sorted by peer. */
+    /** Each peer's latest metric of that name if it may be used, sorted by peer. Every pin asks, so the list is reused until it changes. */
     synchronized List<Metric> latest(String name, Instant now) {
-        return windows.getOrDefault(name, Map.of()).values().stream()
+        long nanos = Metric.unixNanos(now);
+        Usable known = usableByName.get(name);
+        if (known != null && known.from <= nanos && nanos <= known.until) {
+            return known.metrics;
+        }
+        List<Metric> metrics = windows.getOrDefault(name, Map.of()).values().stream()
                 .map(Window::latest)
                 .filter(metric -> !metric.isDiscardable(now))
                 .sorted(Comparator.comparing(Metric::peer))
                 .toList();
+        metrics.stream()
+                .mapToLong(Metric::expireUnixNanos)
+                .min()
+                .ifPresent(until -> usableByName.put(name, new Usable(metrics, nanos, until)));
+        return metrics;
     }
 
     /** A peer's latest metric of that name, expired ones too. */
@@ -167,6 +183,7 @@ final class MetricStore {
 
     /** The clock that all times here are of was set forward by so many nanoseconds, or back. */
     synchronized void shift(long nanos) {
+        usableByName.clear();
         windows.values().forEach(peers -> peers.values().forEach(window -> window.shift(nanos)));
     }
 

@@ -15,6 +15,7 @@ package org.pinion.monitor.pubsubmon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,6 +41,19 @@ class MetricStoreTest {
                 .containsExactly(peer(1), peer(2));
         assertThat(store.latest("ping", peer(4))).isPresent();
         assertThat(store.latest("nothing", START)).isEmpty();
+    }
+
+    @Test
+    void theListOfLatestMetricsIsReusedUntilOneArrivesExpiresOrIsShifted() {
+        store.add(metric("ping", 1, 10, true));
+        List<Metric> first = store.latest("ping", START);
+        assertThat(store.latest("ping", START.plusSeconds(10))).isSameAs(first);
+
+        store.add(metric("ping", 2, 20, true));
+        assertThat(store.latest("ping", START.plusSeconds(10))).hasSize(2);
+        assertThat(store.latest("ping", START.plusSeconds(11))).hasSize(1);
+        store.shift(Duration.ofSeconds(5).toNanos());
+        assertThat(store.latest("ping", START.plusSeconds(11))).hasSize(2);
     }
 
     @Test

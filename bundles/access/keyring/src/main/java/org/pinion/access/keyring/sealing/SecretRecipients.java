@@ -17,6 +17,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.part.Part;
@@ -47,7 +48,7 @@ final class SecretRecipients {
     /** Whether the peer is listed as trusted, has joined by invitation or issued one, or is a Raft member. */
     boolean includes(PeerId peer) {
         TrustPolicy policy = trust.get();
-        if (!policy.isTrusted(peer) || !TrustTables.trustsEverybody(policy)) {
+        if (!policy.isTrusted(peer) || !TrustInForce.trustsEverybody(policy)) {
             return policy.isTrusted(peer);
         }
         Consensus running = consensus.get();

@@ -17,9 +17,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.toolkit.internal.MemberAgreement;
-import org.pinion.toolkit.internal.TrustTables;
 
 /**
  * Decides how far the changes of other peers count. Any thread.
@@ -38,7 +38,7 @@ record RecordTrust(
     }
 
     boolean removalsApply() {
-        return !TrustTables.trustsEverybody(policy);
+        return !TrustInForce.trustsEverybody(policy);
     }
 
     /** Whether a provisional change is merged that another peer has received from {@code origin}. */

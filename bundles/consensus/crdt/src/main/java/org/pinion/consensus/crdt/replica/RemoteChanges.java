@@ -36,6 +36,7 @@ import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
@@ -45,7 +46,6 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 import org.pinion.toolkit.internal.MemberAgreement;
 import org.pinion.toolkit.internal.RemovalState;
-import org.pinion.toolkit.internal.TrustTables;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -171,7 +171,7 @@ public final class RemoteChanges {
     }
 
     private boolean removalsApply() {
-        return !TrustTables.trustsEverybody(context.trust());
+        return !TrustInForce.trustsEverybody(context.trust());
     }
 
     /** As {@link RemovalState#digest}. Thread-safe. */

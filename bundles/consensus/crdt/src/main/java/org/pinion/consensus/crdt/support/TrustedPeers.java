@@ -13,42 +13,50 @@
  */
 package org.pinion.consensus.crdt.support;
 
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.TrustSource;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The trusted peers: this peer, the configured ones, those with a trust record, and those added at run time. Thread-safe. */
-public final class TrustedPeers implements TrustPolicy {
+public final class TrustedPeers implements TrustSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
 
     private final PeerId self;
-    private final Set<PeerId> added = ConcurrentHashMap.newKeySet();
-    private final Set<PeerId> removed = ConcurrentHashMap.newKeySet();
-    private volatile CrdtSettings settings;
-    private volatile Map<PeerId, Boolean> invited = Map.of();
+
+    /** Orders the reads of the records. It is a lock of its own, so that the other changes never wait for the disk. */
+    private final Object loading = new Object();
+
+    private final Map<PeerId, Boolean> atRunTime = new HashMap<>();
+    private TrustInForce configured;
+    private Map<PeerId, Boolean> recorded = Map.of();
+    private volatile TrustInForce inForce;
 
     public TrustedPeers(PeerId self, CrdtSettings settings) {
         this.self = self;
-        this.settings = settings;
+        configured = new TrustInForce(settings.trustAll(), settings.trustedPeers());
+        inForce = TrustInForce.derive(self, configured, recorded, atRunTime);
     }
 
     /** Applies the trusted peers of new settings. */
-    public void configure(CrdtSettings newSettings) {
-        settings = newSettings;
+    public void configure(CrdtSettings settings) {
+        change(() -> configured = new TrustInForce(settings.trustAll(), settings.trustedPeers()));
     }
 
     /** Reads the trust in invited peers from the cluster records. Blocks on the datastore. */
-    public synchronized void loadInvited(Datastore store) {
+    public void loadInvited(Datastore store) {
         try {
-            invited = TrustRecord.readInForce(table -> RecordRows.records(store, table, ""));
+            synchronized (loading) {
+                Map<PeerId, Boolean> read = TrustRecord.readInForce(table -> RecordRows.records(store, table, ""));
+                change(() -> recorded = read);
+            }
         } catch (CorruptDataException e) {
             // A damaged record must not keep the pin set from opening.
             LOG.error(
@@ -58,24 +66,22 @@ public final class TrustedPeers implements TrustPolicy {
     }
 
     @Override
-    public boolean isTrusted(PeerId peer) {
-        CrdtSettings now = settings;
-        return peer.equals(self)
-                || now.trustAll()
-                || (invited.getOrDefault(
-                                peer, added.contains(peer) || now.trustedPeers().contains(peer))
-                        && !removed.contains(peer));
+    public TrustInForce inForce() {
+        return inForce;
     }
 
     @Override
     public void trust(PeerId peer) {
-        removed.remove(peer);
-        added.add(peer);
+        change(() -> atRunTime.put(peer, true));
     }
 
     @Override
     public void distrust(PeerId peer) {
-        added.remove(peer);
-        removed.add(peer);
+        change(() -> atRunTime.put(peer, false));
+    }
+
+    private synchronized void change(Runnable ofAnInput) {
+        ofAnInput.run();
+        inForce = TrustInForce.derive(self, configured, recorded, atRunTime);
     }
 }

@@ -43,6 +43,7 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -73,6 +74,12 @@ public final class RatisEngine implements AutoCloseable {
     private final RaftPeerId self;
     private final RaftServer server;
     private final RaftServer.Division division;
+
+    /** Every read of the membership snapshot asks for the members, so their IDs are parsed once for each configuration. */
+    private volatile @Nullable ParsedMembers parsed;
+
+    private record ParsedMembers(RaftConfiguration configuration, List<PeerId> members) {}
+
     /** Calls the division directly. The server would hand each request to a thread that only waits for the result. */
     private final RaftClientAsynchronousProtocol direct;
 
@@ -220,10 +227,18 @@ public final class RatisEngine implements AutoCloseable {
 
     /** Returns the members, sorted. */
     public List<PeerId> members() {
-        return division.getRaftConf().getCurrentPeers().stream()
-                .map(member -> peer(member.getId()))
-                .sorted()
-                .toList();
+        RaftConfiguration configuration = division.getRaftConf();
+        ParsedMembers known = parsed;
+        if (known == null || !known.configuration.equals(configuration)) {
+            known = new ParsedMembers(
+                    configuration,
+                    configuration.getCurrentPeers().stream()
+                            .map(member -> peer(member.getId()))
+                            .sorted()
+                            .toList());
+            parsed = known;
+        }
+        return known.members;
     }
 
     /** Returns the index of the configuration entry that lists the current members. */

@@ -11,14 +11,22 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.toolkit.internal;
+package org.pinion.spi.consensus;
 
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 
-/** Tells which peers may get content, which in a private cluster not every trusted peer may. Any thread; never blocks. */
-@ProviderType
-public interface ContentRecipients {
-    /** Whether this peer may send blocks to that one. */
-    boolean contains(PeerId peer);
+/**
+ * A {@link TrustPolicy} that states its whole trust as a value, so that callers can cache what they derive from it. It is registered as a
+ * {@code TrustPolicy}. Never blocks; any thread.
+ */
+@ConsumerType
+public interface TrustSource extends TrustPolicy {
+    /** The current trust. It is read for every pin, so return the same instance until the trust changes. */
+    TrustInForce inForce();
+
+    @Override
+    default boolean isTrusted(PeerId peer) {
+        return inForce().includes(peer);
+    }
 }
