@@ -102,6 +102,12 @@ public final class ClusterMembership implements MembershipSnapshot {
         return select(state -> !isSelf(state) && state.online() && state.isInCluster());
     }
 
+    /** Whether no other peer, online or not, could change the pin set. */
+    public boolean isOnlyMember(PeerId peer) {
+        return select(state -> state.role() == Role.MEMBER || state.role() == Role.UNDECLARED)
+                .equals(Set.of(peer));
+    }
+
     public boolean wasRemoved(PeerId peer) {
         return of(peer).role() == Role.REMOVED;
     }

@@ -70,6 +70,7 @@ public final class MemberList implements MetricListener, AlertListener {
     private final MemberSnapshots snapshots;
     private final Liveness liveness;
     private final MemberTables tables;
+    private final RemovalCompletion completion;
     private final Job job;
     private final Map<PeerId, KnownPeer> peers = new ConcurrentSkipListMap<>();
     private final Map<PeerId, Long> heardNanos = new ConcurrentHashMap<>();
@@ -106,10 +107,11 @@ public final class MemberList implements MetricListener, AlertListener {
         job = peer.job("peers.members", JobScope.EVERY_PEER)
                 .needs(store, consensus, peer.part(ClusterConfig.class))
                 .build(run -> update());
-        tables = new MemberTables(peer.parts(), () -> {
+        tables = new MemberTables(self, peer.parts(), () -> {
             tableChanges.incrementAndGet();
             job.wake();
         });
+        completion = new RemovalCompletion(peer, tables);
         snapshots.readEntriesFrom(() -> {
             load();
             return entries;
@@ -297,6 +299,9 @@ public final class MemberList implements MetricListener, AlertListener {
         if (replicated && tables.unwritable().isEmpty()) {
             record(rows);
         }
+        if (replicated && completion.step()) {
+            return Next.after(RemovalCompletion.PATIENCE);
+        }
         return peers.keySet().stream().allMatch(this::isAlive) ? Next.IDLE : Next.after(EXPIRY_INTERVAL);
     }
 
@@ -349,7 +354,7 @@ public final class MemberList implements MetricListener, AlertListener {
         for (PeerId peer : returned) {
             ClusterMembership now = snapshot();
             if (returned.remove(peer) && now.wasRemoved(peer) && now.of(peer).trusted()) {
-                tables.readmit(peer);
+                tables.readmit(peer, now.trustsEverybody());
                 LOG.info("the removed peer {} has started again and is trusted, so it is a member again", peer);
             }
         }

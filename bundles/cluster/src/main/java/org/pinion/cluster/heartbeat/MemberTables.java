@@ -13,27 +13,40 @@
  */
 package org.pinion.cluster.heartbeat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.DocumentField;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.TrustTables;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The member list of a CRDT cluster in its records. Removals have their own table, so that a concurrent write of a member's row cannot
  * undo one. The keys are peer IDs. Any thread; blocks.
+ *
+ * @spec bundles/cluster/README.md "Removal under CRDT"
  */
 final class MemberTables {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cluster");
     private static final int MAX_ROWS = 10_000;
 
+    /** The note of a distrust that is a removal too, with the run if there is one. */
+    private static final Pattern NOTE = Pattern.compile("removed(?::(\\w{0,64}))?");
+
+    private final PeerId self;
     private final TableRows<Row> members;
     private final TableRows<Removal> removals;
     private final TrustTables trust;
@@ -50,7 +63,8 @@ final class MemberTables {
     record Removal(@DocumentField(optional = true) @Nullable String run, boolean distrusted) {}
 
     /** {@code changed} must not block. */
-    MemberTables(Parts parts, Runnable changed) {
+    MemberTables(PeerId self, Parts parts, Runnable changed) {
+        this.self = self;
         members = Table.of("members", RowCodec.json(Row.class))
                 .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, true))
                 .unreadableAs(key -> new Row("", ""))
@@ -83,6 +97,33 @@ final class MemberTables {
         all.entrySet()
                 .removeIf(row ->
                         row.getValue().distrusted() && trust.of(row.getKey()).orElse(false));
+        noted().forEach((peer, noted) ->
+                all.compute(peer, (same, row) -> row != null && noted.contains(row) ? row : noted.get(0)));
+        return all;
+    }
+
+    /** Distrusts survive a cleanup and a restore, so a note about this peer would keep it out of a cluster that it founds later. */
+    private Map<PeerId, List<Removal>> noted() {
+        Map<PeerId, List<Removal>> all = new TreeMap<>();
+        trust.notes()
+                .forEach((peer, notes) -> notes.stream()
+                        .map(NOTE::matcher)
+                        .filter(Matcher::matches)
+                        .forEach(note -> all.computeIfAbsent(peer, none -> new ArrayList<>())
+                                .add(new Removal(note.group(1), true))));
+        all.remove(self);
+        return all;
+    }
+
+    /** The removals that are in force, but lack a row that earlier releases read. */
+    Map<PeerId, Removal> incomplete() {
+        Map<PeerId, Removal> all = new TreeMap<>();
+        noted().forEach((peer, noted) -> {
+            Optional<Removal> row = removals.get(peer.toString()).filter(noted::contains);
+            if (row.isEmpty() || !trust.isDistrustedInPeerRow(peer)) {
+                all.put(peer, row.orElse(noted.get(0)));
+            }
+        });
         return all;
     }
 
@@ -106,15 +147,36 @@ final class MemberTables {
         members.delete(peer.toString());
     }
 
-    /** The distrust comes first, or a ping between the two writes could readmit the peer. */
+    /** The first write puts the removal in force. */
     void remove(PeerId peer, Removal removal) {
-        if (removal.distrusted()) {
-            trust.distrust(peer);
+        if (!removal.distrusted()) {
+            removals.put(peer.toString(), removal);
+            return;
         }
-        removals.put(peer.toString(), removal);
+        // The removed peer chooses its run, and must not be able to make the key invalid.
+        String run = removal.run() != null
+                        && NOTE.matcher("removed:" + removal.run()).matches()
+                ? removal.run()
+                : null;
+        trust.distrust(peer, run == null ? "removed" : "removed:" + run);
+        try {
+            complete(peer, new Removal(run, true));
+        } catch (ClusterException e) {
+            LOG.warn("{} is removed, but peers of earlier releases will learn of it later: {}", peer, e.getMessage());
+        }
     }
 
-    void readmit(PeerId peer) {
+    /** Writes the rows that earlier releases read. Their order does not matter. */
+    void complete(PeerId peer, Removal removal) {
+        removals.put(peer.toString(), removal);
+        trust.distrustInPeerRow(peer);
+    }
+
+    /** Ends a removal. Its distrust stays, so one that has a distrust ends only where everybody is trusted. */
+    void readmit(PeerId peer, boolean trustsEverybody) {
+        if (trustsEverybody) {
+            trust.dropNotes(peer);
+        }
         removals.delete(peer.toString());
     }
 }

@@ -21,6 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.BlockingWaits;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.heartbeat.ClusterMembership;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.cluster.pinning.PinRules;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
@@ -60,6 +62,7 @@ final class PeerRemover implements PeerRemoval {
     private final Part<RpcClient> rpc;
     private final Part<PeerEvacuation> evacuation;
     private final Part<Keyring> keyring;
+    private final MemberSnapshots members;
     private final CrdtRemovals crdt;
     private final RemovalCatchUp catchUp;
     private final Consumer<PeerId> forget;
@@ -78,6 +81,7 @@ final class PeerRemover implements PeerRemoval {
         rpc = peer.part(RpcClient.class);
         evacuation = peer.part(PeerEvacuation.class);
         keyring = peer.part(Keyring.class);
+        members = MemberSnapshots.of(peer);
         this.crdt = crdt;
         this.catchUp = catchUp;
         this.forget = forget;
@@ -124,6 +128,17 @@ final class PeerRemover implements PeerRemoval {
     /** Stops the removals in progress. */
     void close() {
         closed.complete(true);
+    }
+
+    /** Raft lists only this peer while it is not running, so its configuration has the last word. */
+    private void checkNotOnlyMember(PeerId peer) {
+        ClusterMembership now = members.snapshot();
+        if (now.isOnlyMember(peer) && !catchUp.hasLeftConfiguration(peer)) {
+            throw new ClusterException(
+                    ErrorCode.NOT_ENOUGH_PEERS,
+                    now.of(peer).name()
+                            + " was not removed: it is the only member of this cluster; add another member first, or stop its daemon to end the cluster");
+        }
     }
 
     private boolean isReachable(PeerId peer) {
@@ -229,15 +244,16 @@ final class PeerRemover implements PeerRemoval {
             if (!hasMembers) {
                 // The consensus will refuse the removal, which must not look like the end of a drain that never ran.
                 PinRules.checkWritable(config.get().settings());
-                if (alone && state.get().size() > 0) {
-                    throw new ClusterException(
-                            ErrorCode.NOT_ENOUGH_PEERS,
-                            "the consensus cannot remove peers, and the pins of " + peer
-                                    + " were not moved: no other peer is online");
-                }
             }
             if (crdt.covers(peer)) {
                 crdt.checkRemovable(peer);
+            }
+            checkNotOnlyMember(peer);
+            if (!hasMembers && alone && state.get().size() > 0) {
+                throw new ClusterException(
+                        ErrorCode.NOT_ENOUGH_PEERS,
+                        "the consensus cannot remove peers, and the pins of " + peer
+                                + " were not moved: no other peer is online");
             }
             if (alone) {
                 endMembership();

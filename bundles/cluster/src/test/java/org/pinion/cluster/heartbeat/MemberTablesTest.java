@@ -33,7 +33,7 @@ class MemberTablesTest {
     private final TestServices services = new TestServices();
     private final Parts parts = new Parts(services.context());
     private final AtomicInteger changes = new AtomicInteger();
-    private final MemberTables tables = new MemberTables(parts, changes::incrementAndGet);
+    private final MemberTables tables = new MemberTables(peer(1), parts, changes::incrementAndGet);
     private final MemoryClusterRecords records = new MemoryClusterRecords().registerIn(services);
 
     @Test
@@ -47,6 +47,22 @@ class MemberTablesTest {
 
         assertThat(records.scan("members", "").take(1)).isEmpty();
         assertThat(changes).hasValue(3);
+    }
+
+    @Test
+    void aPeerCannotPreventItsRemovalByTheRunThatItAnnounces() {
+        tables.remove(B, new MemberTables.Removal("x\n".repeat(1000), true));
+        assertThat(tables.removals()).containsOnlyKeys(B);
+        assertThat(tables.incomplete()).isEmpty();
+    }
+
+    @Test
+    void aDistrustIsARemovalOnlyWithItsNoteAndNotForThisPeer() {
+        TrustTables trust = new TrustTables(parts);
+        trust.distrust(peer(1), "removed");
+        trust.distrust(B, "removed:1f");
+        trust.distrust(peer(3));
+        assertThat(tables.removals()).isEqualTo(Map.of(B, new MemberTables.Removal("1f", true)));
     }
 
     @ParameterizedTest

@@ -223,11 +223,11 @@ class PeerRemoverTest {
     }
 
     @Test
-    void theOnlyMemberHasNothingToMove() {
+    void theOnlyMemberIsNotRemoved() {
         underRaft();
         fakes.consensus.peers.remove(B);
-        remover.remove(SELF);
-        assertThat(steps).containsExactly("remove");
+        assertThatThrownBy(() -> remover.remove(SELF)).hasMessageContaining("it is the only member");
+        assertThat(steps).isEmpty();
     }
 
     @Test
@@ -302,6 +302,7 @@ class PeerRemoverTest {
 
     @Test
     void aPeerThatCannotMoveItsPinsSaysSo() {
+        Pings.give(fakes, B, MemberProfile.UNKNOWN);
         fakes.consensus.peers.remove(B);
         assertThatThrownBy(remover.start(SELF, false)::next).hasMessage("refused");
         fakes.consensus.logPin(Fakes.pin(0, 1, 1));

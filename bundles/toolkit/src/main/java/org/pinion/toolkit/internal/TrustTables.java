@@ -13,6 +13,8 @@
  */
 package org.pinion.toolkit.internal;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -85,10 +87,51 @@ public final class TrustTables {
 
     /** Withdraws the trust in a peer until {@link #liftRemovals}. */
     public void distrust(PeerId peer) {
+        distrust(peer, "");
+        distrustInPeerRow(peer);
+    }
+
+    /** Withdraws the trust with one write. A note that is not empty ends the row's key, where earlier releases ignore it. */
+    public void distrust(PeerId peer, String note) {
         RemovalState state = history.now();
-        removals.put(peer + " " + UUID.randomUUID(), state == null ? "" : state.acceptedHistory());
-        // Peers of 0.1.0 read only this row.
+        removals.put(
+                peer + " " + UUID.randomUUID() + (note.isEmpty() ? "" : " " + note),
+                state == null ? "" : state.acceptedHistory());
+    }
+
+    /** Repeats a distrust in the only row that peers of 0.1.0 read. */
+    public void distrustInPeerRow(PeerId peer) {
         peers.put(peer.toString(), new TrustRecord(peer, false));
+    }
+
+    /** Whether peers of 0.1.0 distrust a peer. */
+    public boolean isDistrustedInPeerRow(PeerId peer) {
+        return peers.get(peer.toString()).filter(row -> !row.trusted()).isPresent();
+    }
+
+    /** The notes of the distrusts that have one, by peer. */
+    public Map<PeerId, List<String>> notes() {
+        Map<PeerId, List<String>> notes = new TreeMap<>();
+        removals.keys("").forEach(key -> {
+            String[] parts = key.split(" ", 3);
+            if (parts.length == 3) {
+                TrustRecord.ofRemoval(key)
+                        .ifPresent(row -> notes.computeIfAbsent(row.peer(), none -> new ArrayList<>())
+                                .add(parts[2]));
+            }
+        });
+        return notes;
+    }
+
+    /** Takes the notes off the distrusts of a peer, which stay in force. */
+    public void dropNotes(PeerId peer) {
+        removals.entries(peer + " ").forEach(row -> {
+            String[] parts = row.getKey().split(" ", 3);
+            if (parts.length == 3) {
+                removals.put(parts[0] + " " + parts[1], row.getValue());
+                removals.delete(row.getKey());
+            }
+        });
     }
 
     /** Deletes the removals of a peer that have arrived here, and trusts it. Only for an operator's explicit command. */

@@ -59,7 +59,7 @@ class CtlTest {
             "logout|lab",
             "contexts rm lab|Removed",
             "peers ls --sort name|peer",
-            "peers rm PEER|cannot remove peers",
+            "peers rm PEER|it is the only member",
             "add -Q FILE|Qm",
             "pin add --wait --wait-timeout 1m CID|PINNED",
             "pin set --name renamed CID|renamed",
@@ -276,7 +276,7 @@ class CtlTest {
                     .replace("NODE", node)
                     .replace("CID", CID);
             Program.Result result = peer.ctl(line.split(" "));
-            // crdt cannot remove peers, and has no leader; a peer does not differ from itself
+            // the only member stays; crdt has no leader; a peer does not differ from itself
             assertThat(result.exitCode())
                     .as(line + "\n" + result.out() + result.err())
                     .isEqualTo(line.matches("peers rm .*|config diff .*|health raft") ? 2 : 0);

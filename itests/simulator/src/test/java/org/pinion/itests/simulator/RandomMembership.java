@@ -206,8 +206,6 @@ final class RandomMembership {
                 && cluster.members().stream().allMatch(peer -> peer == leaving || knowsOfRemoval(peer, leaving))) {
             log.accept("all members know that " + leaving + " was removed");
             cluster.former.add(leaving);
-            // A member with a full disk has stored only the distrust, and not the end of the membership.
-            cluster.members().stream().filter(member -> member.diskFull).forEach(behind::add);
             model.diskReplaced(leaving);
             leaving = null;
         }

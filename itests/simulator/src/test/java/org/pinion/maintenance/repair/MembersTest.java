@@ -157,6 +157,8 @@ class MembersTest extends RepairFixture {
         assertThat(cluster.peer(2).get(TrustPolicy.class).isTrusted(removed)).isFalse();
         assertThat(cluster.peer(2).get(Placement.class).view().candidates()).doesNotContain(removed);
         assertThat(remove(2, "peer0").done()).as("a repeated removal").isTrue();
+        // A peer lifts only the removals that it has received.
+        cluster.settle();
 
         new TrustTables(cluster.peer(1).process().parts).liftRemovals(removed);
         cluster.settle();
