@@ -56,7 +56,6 @@ import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.toolkit.internal.ContentRecipients;
 import org.pinion.toolkit.internal.Members;
 
 /** The real RPC server and client, embedded node and store of one peer, on loopback. */
@@ -83,7 +82,6 @@ final class NetworkedPeer implements AutoCloseable {
         host = load(HostFactory.class).open(HostSettings.of(key).withListen(List.of(Multiaddr.parse(loopback))));
         store = load(DatastoreFactory.class).open(folder.resolve("data"), Map.of());
         ofNode.put(Members.class, new TestMembers().service());
-        ofNode.put(ContentRecipients.class, peer -> true);
         ofNode.put(Datastore.class, store);
         node = new EmbeddedIpfs(
                 ofNode.context(),
