@@ -83,7 +83,7 @@ class NightlyJobTest {
     }
 
     private static String refusal(Program.Result result) {
-        assertThat(result.code()).as("%s", result).isNotZero();
+        assertThat(result.exitCode()).as("%s", result).isNotZero();
         return result.out() + result.err();
     }
 
