@@ -39,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -50,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LastSharedUser;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -57,6 +57,8 @@ import org.pinion.itests.testkit.TestPeer;
 /** Behind a real nginx, uploads get through, and no failed stream looks like a complete one. */
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@UsesSinglePeer(faultless = true)
+@LastSharedUser
 class ReverseProxyTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -78,10 +80,10 @@ class ReverseProxyTest {
     private final List<Nginx> proxies = new ArrayList<>();
 
     @BeforeAll
-    static void start() throws IOException {
+    static void configure(SinglePeer single) throws IOException {
         Nginx.assumeInstalled();
         large = content("large", 30_000_000);
-        peer = new TestPeer("peer", folder.resolve("peer")).init(TestCluster.SECRET, json -> {
+        peer = single.reset(json -> {
             ObjectNode api = (ObjectNode) json.get("api");
             api.putObject("webui");
             api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + NODE);
@@ -89,14 +91,6 @@ class ReverseProxyTest {
                     .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + PROXY)
                     .put("node_multiaddress", "/ip4/127.0.0.1/tcp/" + NODE);
         });
-        peer.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        if (peer != null) {
-            peer.close();
-        }
     }
 
     @AfterEach

@@ -30,7 +30,8 @@ import org.pinion.itests.testkit.TestPeer;
  * A cluster of one peer, for tests of an API that need an empty pin set or listeners and credentials of their own, which a shared
  * cluster cannot give them. The classes marked {@link UsesSinglePeer} take turns on it, and {@link #reset} replaces a new start.
  *
- * <p>A test never stops the peer, and removes the cluster records that it adds, such as users and webhooks. Not thread-safe.
+ * <p>Except in the {@link org.pinion.itests.testkit.LastSharedUser}, a test never stops the peer, and removes the cluster records that
+ * it adds, such as users and webhooks. Not thread-safe.
  */
 final class SinglePeer implements AutoCloseable {
 

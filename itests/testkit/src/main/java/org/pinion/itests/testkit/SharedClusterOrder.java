@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.ClassDescriptor;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.ClassOrdererContext;
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.ClassOrdererContext;
  * ends when they are done. An idle test peer costs about 4% of a core. Classes keep their order otherwise.
  */
 public final class SharedClusterOrder implements ClassOrderer {
+    /** After the classes that also use the next cluster, and before those that use only that one. */
+    private static final double LAST_USER_OFFSET = 0.75;
+
     /** The top-level classes of the run. JUnit shows them to an orderer, but not to an extension. */
     private static volatile List<Class<?>> planned = List.of();
 
@@ -54,12 +58,16 @@ public final class SharedClusterOrder implements ClassOrderer {
         return index >= 0 && classes.stream().skip(index + 1L).noneMatch(usesThePeer);
     }
 
-    /** A class with two clusters comes between the classes of either. */
+    /**
+     * A class with two clusters comes between the classes of either, unless it is the last user of both. The last user of a single
+     * peer follows all clusters, whose classes may use that peer too.
+     */
     private static double position(ClassDescriptor testClass) {
-        return testClass.findAnnotation(UsesSharedCluster.class).stream()
+        IntStream kinds = testClass.findAnnotation(UsesSharedCluster.class).stream()
                 .flatMap(uses -> Arrays.stream(uses.value()))
-                .mapToInt(SharedClusters.Kind::ordinal)
-                .average()
-                .orElse(-1);
+                .mapToInt(SharedClusters.Kind::ordinal);
+        return testClass.isAnnotated(LastSharedUser.class)
+                ? kinds.max().orElse(SharedClusters.Kind.values().length) + LAST_USER_OFFSET
+                : kinds.average().orElse(-1);
     }
 }
