@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,11 +36,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The audit log and the webhooks of two real peers, from the command line and the console, and after the sender was killed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
 class AuditAndWebhooksTest {
     private static final String EMPTY_BLOCK = "bafkqaaa";
     private static final String MARKUP = "<img src=x>";
@@ -52,20 +56,30 @@ class AuditAndWebhooksTest {
     private static TestPeer first;
     private static TestPeer second;
 
+    /** The entries that other classes have left in the audit log. */
+    private static Set<String> earlier;
+
     @BeforeAll
-    static void start() throws IOException {
+    static void start(SharedClusters shared) throws IOException {
         receiver = new WebhookReceiver();
-        cluster = TestCluster.of(
-                        2, folder, json -> json.withObject("/access/audit").put("mode", "on"))
-                .start();
+        cluster = shared.withUsers();
+        ContentCluster.of(cluster, folder).reconfigure(json -> {
+            json.withObject("/access/audit").put("mode", "on");
+            json.withObject("/api/restapi").put("authentication", "none");
+        });
         first = cluster.peer(0);
         second = cluster.peer(1);
+        earlier = second.ctl("audit", "export").expectSuccess().lines().collect(Collectors.toSet());
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws Exception {
         receiver.close();
-        cluster.close();
+        (first.isRunning() ? first : second).delete("/webhooks/ci");
+    }
+
+    private static List<String> newEntries(String export) {
+        return export.lines().filter(line -> !earlier.contains(line)).toList();
     }
 
     private static String url() {
@@ -110,7 +124,7 @@ class AuditAndWebhooksTest {
         String exported = second.ctl("audit", "export").expectSuccess();
 
         List<String> entries = new ArrayList<>();
-        for (String line : exported.lines().toList()) {
+        for (String line : newEntries(exported)) {
             JsonNode entry = new ObjectMapper().readTree(line);
             entries.add(Stream.of("api", "action", "target", "result")
                     .map(field -> entry.path(field).asText())
@@ -139,7 +153,7 @@ class AuditAndWebhooksTest {
             browser.find("input[name=action]").sendKeys("configset\n");
             browser.await("one row", () -> browser.find("tbody").getText().contains("WebhookAdd") ? "unfiltered" : "");
             browser.control("Export").click();
-            assertThat(browser.downloaded("audit.jsonl").lines())
+            assertThat(newEntries(browser.downloaded("audit.jsonl")))
                     .singleElement()
                     .asString()
                     .contains("max_age=48h");

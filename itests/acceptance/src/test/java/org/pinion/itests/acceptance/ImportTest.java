@@ -38,7 +38,6 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,12 +49,12 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TeamPeer;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** {@code import} from our own pinning service, and from a server that imitates a failing Kubo. */
 @UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
+@UsesSinglePeer
 class ImportTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -65,21 +64,14 @@ class ImportTest {
     private static TestPeer peer;
 
     @BeforeAll
-    static void startPeer() {
-        peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(TestCluster.SECRET, json -> {
-                    NodeContent.enableReading(json);
-                    json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s");
-                    // As shipped. With the tests' five seconds the retries keep step with the import's polls,
-                    // which then may never see the error between two attempts.
-                    json.withObject("/cluster").put("pin_recover_interval", "12m");
-                })
-                .start();
-    }
-
-    @AfterAll
-    static void stopPeer() {
-        peer.close();
+    static void configurePeer(SinglePeer single) {
+        peer = single.reset(json -> {
+            NodeContent.enableReading(json);
+            json.withObject("/ipfs_connector/embedded").put("pin_timeout", "2s");
+            // As shipped. With the tests' five seconds the retries keep step with the import's polls,
+            // which then may never see the error between two attempts.
+            json.withObject("/cluster").put("pin_recover_interval", "12m");
+        });
     }
 
     @Test
@@ -138,8 +130,11 @@ class ImportTest {
             assertThat(peer.get("/allocations/bafkqaaa").body()).contains(large.get("notes"));
             assertThat(user.require(service, "GET", "/allocations")).isEqualTo(before);
 
-            peer.with("PINNING_SERVICE_TOKEN", token);
-            List<JsonNode> second = peer.ctlJsonObjects("import", "pinning-service", "--status", "pinned", url);
+            String printed = peer.bash("PINNING_SERVICE_TOKEN=" + token
+                            + " ipfs-cluster-ctl --enc=json import pinning-service --status pinned " + url)
+                    .expectSuccess();
+            List<JsonNode> second =
+                    JSON.readerFor(JsonNode.class).<JsonNode>readValues(printed).readAll();
             assertThat(second.get(second.size() - 1).at("/summary/present").asInt())
                     .isEqualTo(2);
         } finally {
