@@ -33,19 +33,49 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Certificates from a real ACME server. */
+/** Certificates from a real ACME server. The second case continues with the peer that has got no certificate in the first. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AcmeTest {
     private static final String NAME = "ipfs1.pinion.test";
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @TempDir
-    Path folder;
+    static Path folder;
+
+    private static final int CHALLENGE_PORT = TestPeer.freePort();
+
+    @AutoClose
+    private static Knot dns;
+
+    @AutoClose
+    private static Pebble shortLived;
+
+    @AutoClose
+    private static Pebble longLived;
+
+    @AutoClose
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void startServersAndCreatePeers() throws IOException {
+        dns = new Knot(folder.resolve("knot"), "ipfs1 A 127.0.0.1", "_acme-challenge.other CNAME challenges");
+        shortLived = new Pebble(folder.resolve("short-lived"), CHALLENGE_PORT, Duration.ofSeconds(21), dns);
+        longLived = new Pebble(folder.resolve("long-lived"), CHALLENGE_PORT, Duration.ofHours(1), dns);
+        cluster = TestCluster.of(2, folder, json -> {});
+        cluster.peer(0).with("SSL_CERT_FILE", shortLived.apiCertificate().toString());
+        cluster.peer(1).with("SSL_CERT_FILE", longLived.apiCertificate().toString());
+    }
 
     /** The certificate that a listener shows, after it was verified for the name. */
     private static X509Certificate handshake(SSLContext trust, int port) throws IOException {
@@ -84,74 +114,68 @@ class AcmeTest {
     }
 
     @Test
+    @Order(1)
     void aPeerObtainsAndRenewsItsCertificateWhileAnotherAnswersTheChallenge() throws Exception {
-        int challengePort = TestPeer.freePort();
+
         int gatewayPort = TestPeer.freePort();
         int webSocketPort = TestPeer.freePort();
-        try (Knot dns = new Knot(folder.resolve("knot"), "ipfs1 A 127.0.0.1");
-                Pebble pebble = new Pebble(folder.resolve("pebble"), challengePort, Duration.ofSeconds(21), dns);
-                TestCluster cluster = TestCluster.of(2, folder, json -> {})) {
-            TestPeer ordering = cluster.peer(0);
-            TestPeer answering = cluster.peer(1);
-            cluster.peers()
-                    .forEach(peer ->
-                            peer.with("SSL_CERT_FILE", pebble.apiCertificate().toString()));
-            ordering.changeConfiguration(json -> {
-                json.withObject("/api/gateway")
-                        .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort)
-                        .put("ssl_acme", true);
-                json.withObject("/ipfs_connector/embedded")
-                        .put("ssl_acme", true)
-                        .put("host_name", NAME)
-                        .putArray("listen_multiaddresses")
-                        .add("/ip4/127.0.0.1/tcp/" + ordering.ipfsPort())
-                        .add("/ip4/127.0.0.1/tcp/" + webSocketPort + "/tls/ws");
-            });
-            JsonNode refused = new ObjectMapper().readTree(section(pebble, Pebble.BLOCKED, challengePort));
-            answering.changeConfiguration(json -> json.withObject("/api").set("acme", refused));
-            startWhileThePortIsTaken(cluster, answering, challengePort);
-            SSLContext trust = pebble.trustInIssued();
-            assertThatThrownBy(() -> handshake(trust, gatewayPort)).isInstanceOf(IOException.class);
-            assertThat(ordering.get("/id").body()).doesNotContain("/tls/");
 
-            awaitFailure(answering, "forbidden by policy");
-            assertThat(answering.get("/health/cluster").body()).contains(Pebble.BLOCKED, "next attempt");
-            assertThat(request(challengePort, Pebble.BLOCKED, "/a/b?c=d"))
-                    .startsWith("HTTP/1.1 308")
-                    .contains("Location: https://" + Pebble.BLOCKED + "/a/b?c=d");
-            assertThat(request(challengePort, "elsewhere.test", "/")).startsWith("HTTP/1.1 404");
-            assertThat(request(challengePort, NAME, "/.well-known/acme-challenge/" + "x".repeat(43)))
-                    .startsWith("HTTP/1.1 404");
+        TestPeer ordering = cluster.peer(0);
+        TestPeer answering = cluster.peer(1);
 
-            enable(ordering, section(pebble, NAME, TestPeer.freePort()));
-            String webSocket = "/dns/" + NAME + "/tcp/" + webSocketPort + "/tls/ws";
-            String gateway = "/dns/" + NAME + "/tcp/" + gatewayPort + "/tls/http";
-            Await.until(
-                    "the listeners are announced",
-                    LIMIT,
-                    () -> {
-                        String id = ordering.get("/id").body();
-                        return id.contains(webSocket) && id.contains(gateway) ? "" : id;
-                    },
-                    ordering::log);
+        ordering.changeConfiguration(json -> {
+            json.withObject("/api/gateway")
+                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort)
+                    .put("ssl_acme", true);
+            json.withObject("/ipfs_connector/embedded")
+                    .put("ssl_acme", true)
+                    .put("host_name", NAME)
+                    .putArray("listen_multiaddresses")
+                    .add("/ip4/127.0.0.1/tcp/" + ordering.ipfsPort())
+                    .add("/ip4/127.0.0.1/tcp/" + webSocketPort + "/tls/ws");
+        });
+        JsonNode refused = new ObjectMapper().readTree(section(longLived, Pebble.BLOCKED, CHALLENGE_PORT));
+        answering.changeConfiguration(json -> json.withObject("/api").set("acme", refused));
+        startWhileThePortIsTaken(answering, CHALLENGE_PORT);
+        SSLContext trust = shortLived.trustInIssued();
+        assertThatThrownBy(() -> handshake(trust, gatewayPort)).isInstanceOf(IOException.class);
+        assertThat(ordering.get("/id").body()).doesNotContain("/tls/");
 
-            X509Certificate first = handshake(trust, gatewayPort);
-            Await.until(
-                    "both listeners show a renewed certificate",
-                    LIMIT,
-                    () -> {
-                        X509Certificate renewed = handshake(trust, gatewayPort);
-                        return !renewed.equals(first) && renewed.equals(handshake(trust, webSocketPort))
-                                ? ""
-                                : "not yet";
-                    },
-                    ordering::log);
-            assertThat(Files.getPosixFilePermissions(ordering.folder().resolve("pinion/acme/certificate.pem")))
-                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        }
+        awaitFailure(answering, "forbidden by policy");
+        assertThat(answering.get("/health/cluster").body()).contains(Pebble.BLOCKED, "next attempt");
+        assertThat(request(CHALLENGE_PORT, Pebble.BLOCKED, "/a/b?c=d"))
+                .startsWith("HTTP/1.1 308")
+                .contains("Location: https://" + Pebble.BLOCKED + "/a/b?c=d");
+        assertThat(request(CHALLENGE_PORT, "elsewhere.test", "/")).startsWith("HTTP/1.1 404");
+        assertThat(request(CHALLENGE_PORT, NAME, "/.well-known/acme-challenge/" + "x".repeat(43)))
+                .startsWith("HTTP/1.1 404");
+
+        enable(ordering, section(shortLived, NAME, TestPeer.freePort()));
+        String webSocket = "/dns/" + NAME + "/tcp/" + webSocketPort + "/tls/ws";
+        String gateway = "/dns/" + NAME + "/tcp/" + gatewayPort + "/tls/http";
+        Await.until(
+                "the listeners are announced",
+                LIMIT,
+                () -> {
+                    String id = ordering.get("/id").body();
+                    return id.contains(webSocket) && id.contains(gateway) ? "" : id;
+                },
+                ordering::log);
+
+        X509Certificate first = handshake(trust, gatewayPort);
+        Await.until(
+                "both listeners show a renewed certificate",
+                LIMIT,
+                () -> {
+                    X509Certificate renewed = handshake(trust, gatewayPort);
+                    return !renewed.equals(first) && renewed.equals(handshake(trust, webSocketPort)) ? "" : "not yet";
+                },
+                ordering::log);
+        assertThat(Files.getPosixFilePermissions(ordering.folder().resolve("pinion/acme/certificate.pem")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
-    private static void startWhileThePortIsTaken(TestCluster cluster, TestPeer peer, int port) throws IOException {
+    private static void startWhileThePortIsTaken(TestPeer peer, int port) throws IOException {
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             cluster.start();
             String remedy = taken.getLocalPort() + ": bind: address already in use; stop the program";
@@ -178,49 +202,43 @@ class AcmeTest {
     }
 
     @Test
+    @Order(2)
     void wildcardsAreValidatedByDynamicUpdatesThatLeaveNoRecordBehind() throws Exception {
-        int challengePort = TestPeer.freePort();
+
         int gatewayPort = TestPeer.freePort();
-        try (Knot dns = new Knot(
-                        folder.resolve("knot"), "ipfs1 A 127.0.0.1", "_acme-challenge.other CNAME challenges");
-                Pebble pebble = new Pebble(folder.resolve("pebble"), challengePort, Duration.ofHours(1), dns);
-                TestPeer peer = new TestPeer("peer", folder.resolve("peer"))) {
-            peer.init(
-                            TestCluster.SECRET,
-                            json -> json.withObject("/api/gateway")
-                                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort)
-                                    .put("ssl_acme", true))
-                    .with("SSL_CERT_FILE", pebble.apiCertificate().toString())
-                    .start();
-            ObjectNode section = (ObjectNode) new ObjectMapper().readTree(section(pebble, NAME, challengePort));
-            section.withArray("/host_names").add("*.ipfs.pinion.test").add("*.ipns.pinion.test");
-            enable(peer, section.toString());
-            awaitFailure(peer, "a wildcard needs api.acme.dns_update_server");
+        cluster.peer(0).close();
+        TestPeer peer = cluster.peer(1);
+        peer.reconfigure(json -> {
+            json.withObject("/api").remove("acme");
+            json.withObject("/api/gateway")
+                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort)
+                    .put("ssl_acme", true);
+        });
+        ObjectNode section = (ObjectNode) new ObjectMapper().readTree(section(longLived, NAME, CHALLENGE_PORT));
+        section.withArray("/host_names").add("*.ipfs.pinion.test").add("*.ipns.pinion.test");
+        enable(peer, section.toString());
+        awaitFailure(peer, "a wildcard needs api.acme.dns_update_server");
 
-            section.put("dns_update_server", "/ip4/127.0.0.1/tcp/" + dns.port()).put("dns_propagation_delay", "0s");
-            enable(
-                    peer,
-                    section.put("dns_update_key", "hmac-sha256:acme:d3Jvbmc=").toString());
-            awaitFailure(peer, "check dns_update_key");
+        section.put("dns_update_server", "/ip4/127.0.0.1/tcp/" + dns.port()).put("dns_propagation_delay", "0s");
+        enable(peer, section.put("dns_update_key", "hmac-sha256:acme:d3Jvbmc=").toString());
+        awaitFailure(peer, "check dns_update_key");
 
-            enable(peer, section.put("dns_update_key", Knot.KEY).toString());
-            SSLContext trust = pebble.trustInIssued();
-            for (String name : List.of(NAME, "cid.ipfs.pinion.test", "key.ipns.pinion.test")) {
-                awaitCertificate(peer, trust, name, gatewayPort);
-            }
-            assertThat(request(challengePort, "cid.ipfs.pinion.test", "/"))
-                    .contains("Location: https://cid.ipfs.pinion.test/");
-            assertThat(request(challengePort, "a.b.ipfs.pinion.test", "/")).startsWith("HTTP/1.1 404");
-
-            section.put("dns_challenge_alias", "challenges.pinion.test")
-                    .putArray("host_names")
-                    .add("*.other.pinion.test");
-            enable(peer, section.toString());
-            awaitCertificate(peer, trust, "www.other.pinion.test", gatewayPort);
-            Await.until(
-                    "the records are deleted", LIMIT, () -> dns.zone().contains("TXT") ? dns.zone() : "", peer::log);
-            assertThat(peer.log()).doesNotContain(Knot.KEY.substring(Knot.KEY.lastIndexOf(':') + 1));
+        enable(peer, section.put("dns_update_key", Knot.KEY).toString());
+        SSLContext trust = longLived.trustInIssued();
+        for (String name : List.of(NAME, "cid.ipfs.pinion.test", "key.ipns.pinion.test")) {
+            awaitCertificate(peer, trust, name, gatewayPort);
         }
+        assertThat(request(CHALLENGE_PORT, "cid.ipfs.pinion.test", "/"))
+                .contains("Location: https://cid.ipfs.pinion.test/");
+        assertThat(request(CHALLENGE_PORT, "a.b.ipfs.pinion.test", "/")).startsWith("HTTP/1.1 404");
+
+        section.put("dns_challenge_alias", "challenges.pinion.test")
+                .putArray("host_names")
+                .add("*.other.pinion.test");
+        enable(peer, section.toString());
+        awaitCertificate(peer, trust, "www.other.pinion.test", gatewayPort);
+        Await.until("the records are deleted", LIMIT, () -> dns.zone().contains("TXT") ? dns.zone() : "", peer::log);
+        assertThat(peer.log()).doesNotContain(Knot.KEY.substring(Knot.KEY.lastIndexOf(':') + 1));
     }
 
     private static void awaitCertificate(TestPeer peer, SSLContext trust, String name, int port) {
