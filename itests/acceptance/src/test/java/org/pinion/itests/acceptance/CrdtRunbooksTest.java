@@ -14,6 +14,7 @@
 package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -22,6 +23,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.DnsServer;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
@@ -54,7 +58,7 @@ class CrdtRunbooksTest {
     private TestPeer a;
     private TestPeer b;
     private TestPeer c;
-    private TestPeer added;
+    private DnsServer dns;
     private List<TestPeer> peers;
     private Runbook runbook;
     private String secret;
@@ -65,8 +69,10 @@ class CrdtRunbooksTest {
         a = new TestPeer("A", folder.resolve("A"));
         b = new TestPeer("B", folder.resolve("B"));
         c = new TestPeer("C", folder.resolve("C"));
-        added = new TestPeer("D", folder.resolve("D"));
-        peers = List.of(a, b, c);
+        dns = new DnsServer(Files.createDirectory(folder.resolve("dns"))).ttl(Duration.ofSeconds(1));
+        Stream.of(a, b).forEach(peer -> peer.with(DnsServer.VARIABLE, dns.address()));
+        // C is added by its runbook later. FirstClusterTest invites two peers.
+        peers = List.of(a, b);
         runbook = new Runbook(peers);
 
         runbook.run(FIRST_CLUSTER, "Start the first peer");
@@ -77,14 +83,11 @@ class CrdtRunbooksTest {
         ManualSection invite = ManualSection.of(FIRST_CLUSTER, "Invite the others");
         List<String> steps = invite.block(0).lines().toList();
         await("A can invite", () -> a.get("/invitations").status() < 300 ? "" : "not yet");
-        for (TestPeer invited : List.of(b, c)) {
-            new Runbook(List.of(a, invited))
-                    .with("INVITATION", runbook.run(steps.get(0)).get(0).strip())
-                    .run(String.join("\n", steps.subList(1, steps.size())));
-        }
-        await("A lists three peers that see each other", () -> {
+        runbook.with("INVITATION", runbook.run(steps.get(0)).get(0).strip())
+                .run(String.join("\n", steps.subList(1, steps.size())));
+        await("A lists two peers that see each other", () -> {
             String listed = runbook.run(invite.block(1)).get(0);
-            return listed.split("Sees 2 other peers", -1).length == 4 ? "" : listed;
+            return listed.split("Sees 1 other peer", -1).length == 3 ? "" : listed;
         });
 
         hello = NodeContent.add(a, "Hello, cluster\n");
@@ -92,7 +95,8 @@ class CrdtRunbooksTest {
 
     @AfterAll
     void stopPeers() {
-        Stream.of(a, b, c, added).forEach(TestPeer::close);
+        Stream.of(a, b, c).forEach(TestPeer::close);
+        dns.close();
     }
 
     @Test
@@ -108,30 +112,13 @@ class CrdtRunbooksTest {
 
     @Test
     @Order(2)
-    void theFirstFileIsReadFromCWhileAIsDownAndACatchesUpWhenItIsBack() throws IOException {
+    void theFirstFileIsPinnedOnAllPeers() {
         hello.awaitOn(peers);
         String status = runbook.run(FIRST_CLUSTER, "Add content").get(2);
-        assertThat(status.split(": PINNED", -1)).as(status).hasSize(4);
+        assertThat(status.split(": PINNED", -1)).as(status).hasSize(peers.size() + 1);
         assertThat(a.log())
                 .contains(
                         ManualSection.of(FIRST_CLUSTER, "Start the first peer").inlineCode("** "));
-
-        assertThat(a.stop()).isZero();
-        NodeContent missed;
-        try {
-            assertThat(runbook.run(FIRST_CLUSTER, "Read it back")).element(2).isEqualTo(hello.text());
-            missed = NodeContent.add(b, "pinned while A was down");
-        } finally {
-            a.start();
-        }
-        await("A sees all peers", () -> {
-            List<JsonNode> listed = a.ctlJsonObjects("peers", "ls");
-            long seen = listed.stream()
-                    .filter(peer -> peer.path("error").asText().isEmpty())
-                    .count();
-            return seen == 3 ? "" : listed.toString();
-        });
-        awaitPinned(a, missed, 3);
     }
 
     @Test
@@ -167,7 +154,7 @@ class CrdtRunbooksTest {
                         dryRun -> assertThat(dryRun).startsWith("would be added: 1, changed: 0, removed: 0"),
                         restore -> assertThat(restore).startsWith("added: 1, changed: 0, removed: 0"),
                         download -> assertThat(download).isEmpty(),
-                        upload -> assertThat(upload).contains("\"unchanged\":4"));
+                        upload -> assertThat(upload).contains("\"unchanged\":3"));
         report.awaitOn(peers);
     }
 
@@ -189,32 +176,43 @@ class CrdtRunbooksTest {
 
     @Test
     @Order(6)
-    void theClusterIsRebuiltFromThePinSetOfOnePeer() throws IOException {
-        peers.forEach(peer -> assertThat(peer.stop()).isZero());
+    void aDnsLinkIsFollowed() throws Exception {
+        assumeTrue(DnsServer.isInstalled(), "dnsmasq is not installed");
+        peers.forEach(peer ->
+                peer.reconfigure(json -> json.withObject("/names/publisher").put("min_poll_interval", "1s")));
+        List<NodeContent> versions = new ArrayList<>();
+        for (String text : List.of("old", "new")) {
+            NodeContent version = NodeContent.add(a, text, "--no-pin");
+            versions.add(version);
+            dns.dnsLink("mirror.example.org", "/ipfs/" + version.cid()).start();
+            b.ctl("pin", "follow", "--keep", "1", "/ipns/mirror.example.org").expectSuccess();
+            await(
+                    version + " is current",
+                    () -> b.ctl("pin", "following").expectSuccess().contains(version.cid()) ? "" : "not yet");
+        }
 
-        runbook.run("operate/recovery.md", "Rebuild the cluster from one pin set");
-
-        hello.awaitOn(peers);
-        NodeContent.add(c, "added after the rebuild").awaitOn(peers);
+        awaitUnpinned(versions.get(0));
+        a.ctl("pin", "unfollow", "/ipns/mirror.example.org").expectSuccess();
+        awaitUnpinned(versions.get(1));
     }
 
     @Test
     @Order(7)
     void aRunningClusterForgetsALongHistoryAndNoPin() throws Exception {
-        int before = (int) pinSet(c).lines().count();
+        int before = (int) pinSet(b).lines().count();
         for (int i = 0; i < CHANGES; i++) {
-            assertThat(c.post("/pins/" + inlineCid(i)).status()).isEqualTo(200);
+            assertThat(b.post("/pins/" + inlineCid(i)).status()).isEqualTo(200);
             if (i >= STAY) {
-                assertThat(c.delete("/pins/" + inlineCid(i)).status()).isEqualTo(200);
+                assertThat(b.delete("/pins/" + inlineCid(i)).status()).isEqualTo(200);
             }
         }
-        String pins = pinSet(c);
+        String pins = pinSet(b);
         assertThat(pins).hasLineCount(before + STAY);
         awaitPinSet(peers, pins);
 
-        assertThat(c.ctl("state", "compact", "--dry-run").expectSuccess())
+        assertThat(b.ctl("state", "compact", "--dry-run").expectSuccess())
                 .matches("would prune: [12][0-9]{3} deltas, [0-9]+ tombstones, about [0-9]+ MiB\n");
-        for (TestPeer peer : List.of(c, a, b)) {
+        for (TestPeer peer : List.of(b, a)) {
             assertThat(peer.ctl("state", "compact").expectSuccess()).startsWith("pruned: ");
         }
         awaitPinSet(peers, pins);
@@ -223,70 +221,44 @@ class CrdtRunbooksTest {
     @Test
     @Order(8)
     void aPeerIsAddedAfterTheCompactionAndUnpinsWhatWasPinnedBeforeIt() throws Exception {
-        String pins = pinSet(c);
+        String pins = pinSet(b);
+        // The rotation of the secret needs a peer whose secret is fixed by its environment.
+        c.with("CLUSTER_SECRET", secret);
 
-        new Runbook(List.of(a, added)).with("SECRET", secret).run("operate/peers-and-disks.md", "Add a peer");
+        new Runbook(List.of(a, c)).with("SECRET", secret).run("operate/peers-and-disks.md", "Add a peer");
 
-        hello.awaitOn(List.of(added));
-        awaitPinSet(List.of(added), pins);
-        assertThat(added.delete("/pins/" + inlineCid(0)).status()).isEqualTo(200);
-        String left = pinSet(added);
+        hello.awaitOn(List.of(c));
+        awaitPinSet(List.of(c), pins);
+        assertThat(c.delete("/pins/" + inlineCid(0)).status()).isEqualTo(200);
+        String left = pinSet(c);
         assertThat(left.lines().count()).isEqualTo(pins.lines().count() - 1);
         awaitPinSet(peers, left);
+        peers = List.of(a, b, c);
+        runbook = new Runbook(peers);
     }
 
     @Test
     @Order(9)
-    void theOnlyCopyOfARemovedPeerMovesToAnother() throws Exception {
-        await("the new peer can be allocated pins", () -> {
-            String tags = a.get("/monitor/metrics/tag:group").body();
-            String space = a.get("/monitor/metrics/freespace").body();
-            return tags.contains(added.id()) && space.contains(added.id()) ? "" : tags + space;
-        });
-        NodeContent only = NodeContent.add(a, "only on D", "--rmin", "1", "--rmax", "1", "--allocations", added.id());
-        only.awaitOn(List.of(added));
-        await(
-                "A's peerstore has the peer",
-                () -> Files.readString(a.folder().resolve("peerstore")).contains(added.id()) ? "" : "not yet");
+    void aPeerChangesToMvstoreAndFetchesItsContentAgain() throws Exception {
+        ManualSection change = ManualSection.of("operate/upgrades.md", "Change the datastore");
+        List<String> pins = b.get("/allocations").body().lines().sorted().toList();
+        assertThat(b.stop()).isZero();
+        // B wrote the history that was compacted, and can be verified only while it is stopped.
+        assertThat(b.service("state", "verify").expectSuccess().lines()).contains("DAG of the CRDT: fine");
+        Runbook onB = new Runbook(List.of(a, b));
 
-        ManualSection remove = ManualSection.of("operate/peers-and-disks.md", "Remove a peer");
-        Program.Result removal = new Runbook(List.of(a, added))
-                .attempt(remove.block(0).replace("C_ID", added.name()))
-                .get(0);
+        onB.run(change.block(0));
+        Runbook.replaceSection(b, change.block(1));
+        onB.run(change.block(2));
 
-        removal.expectSuccess();
-        assertThat(removal.err()).contains("removed and distrusted");
-        assertThat(added.stop()).isZero();
-        assertThat(only.isStoredOn(a) || only.isStoredOn(b) || only.isStoredOn(c))
-                .isTrue();
-        await(
-                "A's peerstore drops the peer",
-                () -> Files.readString(a.folder().resolve("peerstore")).contains(added.id()) ? "not yet" : "");
+        assertThat(b.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
+        assertThat(b.get("/allocations").body().lines().sorted()).isEqualTo(pins);
+        hello.awaitOn(peers);
+        NodeContent.add(b, "added on MVStore").awaitOn(peers);
     }
 
     @Test
     @Order(10)
-    void aPeerChangesToMvstoreAndFetchesItsContentAgain() throws Exception {
-        ManualSection change = ManualSection.of("operate/upgrades.md", "Change the datastore");
-        List<String> pins = c.get("/allocations").body().lines().sorted().toList();
-        assertThat(c.stop()).isZero();
-        // C wrote the history that was compacted, and can be verified only while it is stopped.
-        assertThat(c.service("state", "verify").expectSuccess().lines()).contains("DAG of the CRDT: fine");
-        // The rotation in the last case needs a peer whose secret is fixed by its environment.
-        c.with("CLUSTER_SECRET", secret);
-
-        runbook.run(change.block(0));
-        Runbook.replaceSection(c, change.block(1));
-        runbook.run(change.block(2));
-
-        assertThat(c.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
-        assertThat(c.get("/allocations").body().lines().sorted()).isEqualTo(pins);
-        hello.awaitOn(peers);
-        NodeContent.add(c, "added on MVStore").awaitOn(peers);
-    }
-
-    @Test
-    @Order(11)
     void aPinIsRenamedAndAddedAgainWithoutLosingItsOptionsAndIsFoundBySearch() throws Exception {
         NodeContent site =
                 NodeContent.add(a, "a site", "--metadata", "k=v", "--expire-in", "1h", "--rmin", "2", "--rmax", "2");
@@ -320,7 +292,7 @@ class CrdtRunbooksTest {
     }
 
     @Test
-    @Order(12)
+    @Order(11)
     void peersStayTogetherThroughARotationOfTheSecretThatShutsOneOut() throws IOException {
         Keyrings.awaitReports(a, 3);
         String exclude = "--exclude=" + c.id();
@@ -344,11 +316,11 @@ class CrdtRunbooksTest {
         assertThat(Keyrings.stored(a).path("previous_secret").asText()).isEqualTo(secret);
 
         // A restart in the middle keeps both secrets, so the peer that has only the old one connects again.
-        b.kill();
-        assertThat(a.ctl("secret", "remove", exclude).out()).contains("nothing was changed", b.name());
-        b.start();
-        Keyrings.awaitReports(b, 3);
-        awaitPinned(b, NodeContent.add(b, "during the rotation"), 3);
+        a.kill();
+        assertThat(b.ctl("secret", "remove", exclude).out()).contains("nothing was changed", a.name());
+        theFirstFileIsReadFromCWhileAIsDownAndACatchesUpWhenItIsBack();
+        Keyrings.awaitReports(a, 3);
+        awaitPinned(a, NodeContent.add(a, "during the rotation"), 3);
 
         Keyrings.awaitReports(a, 3);
         a.ctl("secret", "remove", exclude).expectSuccess();
@@ -371,10 +343,67 @@ class CrdtRunbooksTest {
         assertThat(a.log() + b.log()).doesNotContain(next);
     }
 
+    private void theFirstFileIsReadFromCWhileAIsDownAndACatchesUpWhenItIsBack() throws IOException {
+        assertThat(runbook.run(FIRST_CLUSTER, "Read it back")).element(2).isEqualTo(hello.text());
+        NodeContent missed = NodeContent.add(b, "pinned while A was down");
+        a.start();
+        await("A sees all peers", () -> {
+            List<JsonNode> listed = a.ctlJsonObjects("peers", "ls");
+            long seen = listed.stream()
+                    .filter(peer -> peer.path("error").asText().isEmpty())
+                    .count();
+            return seen == 3 ? "" : listed.toString();
+        });
+        awaitPinned(a, missed, 3);
+    }
+
+    @Test
+    @Order(12)
+    void theClusterIsRebuiltFromThePinSetOfOnePeer() throws IOException {
+        peers.forEach(peer -> assertThat(peer.stop()).isZero());
+        // The rotation has shut C out.
+        peers = List.of(a, b);
+
+        new Runbook(peers).run("operate/recovery.md", "Rebuild the cluster from one pin set");
+
+        hello.awaitOn(peers);
+        NodeContent.add(b, "added after the rebuild").awaitOn(peers);
+    }
+
     @Test
     @Order(13)
+    void theOnlyCopyOfARemovedPeerMovesToAnother() throws Exception {
+        // A alone cannot hold the pins that need two copies.
+        PeerReset.removeContent(peers);
+        await("B can be allocated pins", () -> {
+            String tags = a.get("/monitor/metrics/tag:group").body();
+            String space = a.get("/monitor/metrics/freespace").body();
+            return tags.contains(b.id()) && space.contains(b.id()) ? "" : tags + space;
+        });
+        NodeContent only = NodeContent.add(b, "only on B", "--rmin", "1", "--rmax", "1", "--allocations", b.id());
+        only.awaitOn(List.of(b));
+        await(
+                "A's peerstore has the peer",
+                () -> Files.readString(a.folder().resolve("peerstore")).contains(b.id()) ? "" : "not yet");
+
+        ManualSection remove = ManualSection.of("operate/peers-and-disks.md", "Remove a peer");
+        Program.Result removal = new Runbook(List.of(a, b))
+                .attempt(remove.block(0).replace("C_ID", b.name()))
+                .get(0);
+
+        removal.expectSuccess();
+        assertThat(removal.err()).contains("removed and distrusted");
+        assertThat(b.stop()).isZero();
+        assertThat(only.isStoredOn(a)).isTrue();
+        await(
+                "A's peerstore drops the peer",
+                () -> Files.readString(a.folder().resolve("peerstore")).contains(b.id()) ? "not yet" : "");
+    }
+
+    @Test
+    @Order(14)
     void aCopyOfARunningPeerIsTheWholePinSet() throws IOException {
-        List.of(b, c).forEach(TestPeer::close);
+
         PeerReset.removeContent(List.of(a));
 
         SavedStateScenario.checkUnderCrdt(a);

@@ -108,6 +108,30 @@ class JoiningTest {
         aMemberThatWasAwayTrustsAnInvitedPeer(a, b);
     }
 
+    private void theInviterGetsTheKeyOfAName(TestPeer inviter, TestPeer invited) {
+        invited.ctl(
+                        "publish",
+                        "bafkqaaif",
+                        "--name",
+                        "docs",
+                        "--rmin",
+                        "1",
+                        "--rmax",
+                        "1",
+                        "--allocations",
+                        invited.id())
+                .expectSuccess();
+        String file = folder.resolve("docs.key").toString();
+        Await.until(
+                "the inviter exports the key",
+                LIMIT,
+                () -> {
+                    Program.Result exported = inviter.ctl("name", "export-key", "docs", file);
+                    return exported.exitCode() == 0 && exported.out().contains("--sequence") ? "" : exported.toString();
+                },
+                inviter::log);
+    }
+
     private void aMemberThatWasAwayTrustsAnInvitedPeer(TestPeer inviter, TestPeer away) throws Exception {
         TestPeer invited = peer("invited");
         Program.signal("STOP", away.pid());
@@ -120,6 +144,7 @@ class JoiningTest {
             Program.signal("CONT", away.pid());
         }
         await(away, "/records/tables/invited-peers", invited.id());
+        theInviterGetsTheKeyOfAName(inviter, invited);
 
         // Without the inviter, the pin arrives only if its writer is trusted, and after a restart only by what is
         // stored.
