@@ -50,8 +50,8 @@ final class ForwardingScenario {
         json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "12s"));
     }
 
-    /** Runs the adds, and returns the peer that the last one has killed. */
-    TestPeer run() throws Exception {
+    /** Runs an add without a fault, and one whose forwarder is paused. */
+    void run() throws Exception {
         long before = pushedBytes(cluster.peer(0));
         Content content = cluster.add(cluster.peer(0), new Random(2), BYTES, 2, cluster.peer(1), cluster.peer(2));
         assertThat(cluster.holders(content)).containsExactly(cluster.peer(1), cluster.peer(2));
@@ -62,8 +62,10 @@ final class ForwardingScenario {
         TestPeer paused = addWhileTheForwarderFails(cluster.peer(0), peer -> Program.signal("STOP", peer.pid()));
         Program.signal("CONT", paused.pid());
         cluster.awaitHealthy();
+    }
 
-        // Through another peer, because the first one now avoids the link that failed.
+    /** Adds through peer 1, because peer 0 avoids the link that failed in {@link #run}. Returns the killed peer. */
+    TestPeer killTheForwarder() throws Exception {
         return addWhileTheForwarderFails(cluster.peer(1), TestPeer::kill);
     }
 

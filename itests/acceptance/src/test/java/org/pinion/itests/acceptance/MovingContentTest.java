@@ -18,7 +18,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +45,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MovingContentTest {
     private static final Random RANDOM = new Random(1);
-    private static final int METRICS = TestPeer.freePort();
+    private static final Map<TestPeer, Integer> METRICS_PORTS = new HashMap<>();
 
     private static ContentCluster cluster;
     private static TestPeer a;
@@ -54,9 +56,13 @@ class MovingContentTest {
         cluster = ContentCluster.of(shared.crdt(), folder);
         a = cluster.peer(0);
         b = cluster.peer(1);
-        b.changeConfiguration(json -> json.withObject("/observations/metrics")
-                .put("enable_stats", true)
-                .put("prometheus_endpoint", TeamPeer.address(METRICS)));
+        for (TestPeer peer : cluster.peers()) {
+            int port = TestPeer.freePort();
+            METRICS_PORTS.put(peer, port);
+            peer.changeConfiguration(json -> json.withObject("/observations/metrics")
+                    .put("enable_stats", true)
+                    .put("prometheus_endpoint", TeamPeer.address(port)));
+        }
         cluster.reconfigure(json -> {
             ForwardingScenario.keepMetrics(json);
             json.withObject("/maintenance/repair").put("grace_period", "0s");
@@ -71,10 +77,7 @@ class MovingContentTest {
     @Test
     @Order(1)
     void eachByteLeavesTheAdderOnceAndAFailingForwarderCostsOnlyItsOwnCopy() throws Exception {
-        TestPeer killed = new ForwardingScenario(cluster).run();
-
-        killed.start();
-        cluster.awaitHealthy();
+        new ForwardingScenario(cluster).run();
     }
 
     @Test
@@ -100,49 +103,56 @@ class MovingContentTest {
         cluster.awaitHealthy();
     }
 
+    /** The peer that restarts is the killed forwarder of an add through B, which can be either of the others. */
     @Test
     @Order(3)
     void aFormerHolderKeepsItsCopyThroughARestartAndATrackerSwapUntilThePinIsReplicated() throws Exception {
-        Content content = cluster.add(a, RANDOM, 100_000, 1, b);
+        List<TestPeer> former = List.of(a, cluster.peer(2));
+        Content content = cluster.add(a, RANDOM, 100_000, 2, former.toArray(TestPeer[]::new));
         cluster.awaitReplicated(content);
-
         // Peers of ours never drop a holder in one write, so the state that this leaves is made by hand.
-        a.ctl("repair", "pause").expectSuccess();
+        b.ctl("repair", "pause").expectSuccess();
         a.ctl("pin", "rm", content.cid()).expectSuccess();
-        cluster.await(
-                "b has unpinned it", () -> ContentCluster.status(b, content).equals("unpinned") ? "" : "not yet");
-        cluster.rpc(b, "pin/add?arg=" + content.cid());
+        for (TestPeer peer : former) {
+            cluster.await(
+                    peer.name() + " has unpinned it",
+                    () -> ContentCluster.status(peer, content).equals("unpinned") ? "" : "not yet");
+            cluster.rpc(peer, "pin/add?arg=" + content.cid());
+        }
         ObjectNode elsewhere = savedPin(content, 5);
         elsewhere
                 .putArray("allocations")
                 .add(PeerId.of(PrivateKey.generate(KeyType.ED25519)).toString());
         a.ctlWithInput(elsewhere.toString(), "state", "import").expectSuccess();
-        cluster.awaitText(b, "/allocations/" + content.cid(), "replication_factor_min");
-        b.stop();
-        b.start();
-        awaitRetained(true);
-        // This leaves the copy to the cluster.
-        cluster.rpc(b, "pin/rm?arg=" + content.cid());
-        b.service("shell", "-c", "cluster:swap pintracker map").expectSuccess();
-        awaitRetained(true);
+        cluster.peers()
+                .forEach(peer -> cluster.awaitText(peer, "/allocations/" + content.cid(), "replication_factor_min"));
+
+        TestPeer restarted = new ForwardingScenario(cluster).killTheForwarder().start();
+        awaitRetained(restarted, true);
+        // This leaves the copies to the cluster.
+        for (TestPeer peer : former) {
+            cluster.rpc(peer, "pin/rm?arg=" + content.cid());
+        }
+        restarted.service("shell", "-c", "cluster:swap pintracker map").expectSuccess();
+        awaitRetained(restarted, true);
         cluster.collectGarbage();
-        assertThat(ContentCluster.status(b, content)).isEqualTo("remote");
-        assertThat(cluster.hasCopy(b, content)).isTrue();
+        assertThat(ContentCluster.status(restarted, content)).isEqualTo("remote");
+        assertThat(cluster.hasCopy(restarted, content)).isTrue();
 
         cluster.awaitHealthy();
-        a.ctl("pin", "add", "--rmin", "1", "--rmax", "1", "--allocations", a.id(), content.cid())
+        b.ctl("pin", "add", "--rmin", "1", "--rmax", "1", "--allocations", b.id(), content.cid())
                 .expectSuccess();
-        a.ctl("repair", "resume").expectSuccess();
-        awaitRetained(false);
+        b.ctl("repair", "resume").expectSuccess();
+        awaitRetained(restarted, false);
         cluster.await("only the new holder has it", () -> {
             cluster.collectGarbage();
-            return cluster.holders(content).equals(List.of(a)) ? "" : "not yet";
+            return cluster.holders(content).equals(List.of(b)) ? "" : "not yet";
         });
     }
 
-    private static void awaitRetained(boolean some) {
-        cluster.await("b retains " + (some ? "a copy" : "nothing"), () -> {
-            String line = Rest.send("GET", METRICS, "/metrics")
+    private static void awaitRetained(TestPeer peer, boolean some) {
+        cluster.await(peer.name() + " retains " + (some ? "a copy" : "nothing"), () -> {
+            String line = Rest.send("GET", METRICS_PORTS.get(peer), "/metrics")
                     .body()
                     .lines()
                     .filter(metric -> metric.startsWith("pinion_pins_retained"))
