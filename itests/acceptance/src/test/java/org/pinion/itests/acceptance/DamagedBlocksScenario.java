@@ -94,7 +94,7 @@ final class DamagedBlocksScenario {
         String smallCid = add(small);
         String largeCid = add(large);
         flushMemtables();
-        cluster.peers().forEach(TestPeer::stop);
+        rocks.stop();
         // The earlier salvage and repairs have left no damage.
         assertThat(new Runbook(List.of(rocks))
                         .run("operate/recovery.md", "Verify a stopped peer")
@@ -103,18 +103,22 @@ final class DamagedBlocksScenario {
         flip(rocks, ".sst", small, 0);
         assertThat(rocks.service("state", "verify", "--blocks").out()).contains("pin " + smallCid + " is incomplete");
 
-        rocks.start();
-        Await.until(
-                "the damage is a problem",
-                LIMIT,
-                () -> {
-                    String alerts = rocks.get("/health/alerts").body();
-                    return alerts.contains("ipfs-damaged") ? "" : alerts;
-                },
-                rocks::log);
-        assertThat(rocks.get("/pins/" + smallCid + "?local=true").body()).doesNotContain("\"pinned\"");
+        Program.signal("STOP", mv.pid());
+        try {
+            rocks.start();
+            Await.until(
+                    "the damage is a problem",
+                    LIMIT,
+                    () -> {
+                        String alerts = rocks.get("/health/alerts").body();
+                        return alerts.contains("ipfs-damaged") ? "" : alerts;
+                    },
+                    rocks::log);
+            assertThat(rocks.get("/pins/" + smallCid + "?local=true").body()).doesNotContain("\"pinned\"");
 
-        mv.start();
+        } finally {
+            Program.signal("CONT", mv.pid());
+        }
         awaitRepair(smallCid);
         assertThat(download(smallCid)).isEqualTo(small);
 

@@ -137,26 +137,32 @@ class ReadingTest {
         reader.bash("curl -sf 'http://127.0.0.1:%d/api/v0/block/stat?arg=%s' -X POST"
                         .formatted(reader.port("kuborpc"), cid))
                 .expectSuccess();
-        holder.stop();
 
         Path out = folder.resolve("out.bin");
         try (Nginx nginx = Nginx.start(folder, reader.apiPort())) {
             String ctl = "command ipfs-cluster-ctl --host " + nginx.multiaddr() + " ";
-            for (String command : List.of("cat", "get -o " + out, "get --car -o -")) {
-                Program.Result result = reader.bash(
-                        ctl + command + " --block-timeout 1s " + cid + " | tail -c 600 | tr -cd '[:print:]'");
-                assertThat(result.exitCode()).as(command).isNotZero();
-                assertThat(result.out() + result.err()).as(command).contains("is missing");
-            }
-            for (String route : List.of("cat", "tar", "car")) {
-                String url = nginx.url("/content/" + route + "?block-timeout=1s&path=" + cid);
-                assertThat(reader.bash("curl -s -o /dev/null '" + url + "'").exitCode())
-                        .as(route)
-                        .isEqualTo(PARTIAL_FILE);
-            }
-            assertThat(out).doesNotExist();
+            holder.service("shell", "-c", "bundle:stop org.pinion.ipfsconnector.embedded")
+                    .expectSuccess();
+            try {
+                for (String command : List.of("cat", "get -o " + out, "get --car -o -")) {
+                    Program.Result result = reader.bash(
+                            ctl + command + " --block-timeout 1s " + cid + " | tail -c 600 | tr -cd '[:print:]'");
+                    assertThat(result.exitCode()).as(command).isNotZero();
+                    assertThat(result.out() + result.err()).as(command).contains("is missing");
+                }
+                for (String route : List.of("cat", "tar", "car")) {
+                    String url = nginx.url("/content/" + route + "?block-timeout=1s&path=" + cid);
+                    assertThat(reader.bash("curl -s -o /dev/null '" + url + "'").exitCode())
+                            .as(route)
+                            .isEqualTo(PARTIAL_FILE);
+                }
+                assertThat(out).doesNotExist();
 
-            holder.start();
+            } finally {
+                holder.service("shell", "-c", "bundle:start org.pinion.ipfsconnector.embedded")
+                        .expectSuccess();
+            }
+            holder.awaitReady();
             cluster.awaitAllPeersSeenBy(reader);
             assertThat(reader.bash(ctl + "get -o " + out + " " + cid).expectSuccess())
                     .contains("from an earlier run");

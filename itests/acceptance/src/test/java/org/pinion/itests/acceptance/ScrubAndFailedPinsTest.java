@@ -31,7 +31,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.UsesSharedCluster;
 
-/** The commands {@code scrub} and {@code failed} with two real peers, of which one is stopped at times. */
+/** The commands {@code scrub} and {@code failed} with two real peers, of which one is paused at times. */
 @UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
 class ScrubAndFailedPinsTest {
     private static final String MISSING = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
@@ -64,27 +64,30 @@ class ScrubAndFailedPinsTest {
         assertThat(first.ctl("failed").expectSuccess())
                 .contains(MISSING + " | deadline on peer0, peer1", "complete copies: 0");
 
-        second.stop();
-        Program.Result refused = first.ctl("failed", "drop", MISSING);
-        assertThat(refused.exitCode()).isNotZero();
-        assertThat(refused.out() + refused.err()).contains("could not be asked: peer1");
-        assertThat(first.get("/failed?reason=disk-full").body())
-                .contains("\"unanswered\":[\"peer1\"]")
-                .doesNotContain(MISSING);
+        Program.signal("STOP", second.pid());
+        try {
+            Program.Result refused = first.ctl("failed", "drop", MISSING);
+            assertThat(refused.exitCode()).isNotZero();
+            assertThat(refused.out() + refused.err()).contains("could not be asked: peer1");
+            assertThat(first.get("/failed?reason=disk-full").body())
+                    .contains("\"unanswered\":[\"peer1\"]")
+                    .doesNotContain(MISSING);
 
-        corrupt(first, Arrays.copyOfRange(content, 11 << 20, (11 << 20) + 32));
-        Program.Result started = first.ctl("scrub", "start");
-        assertThat(started.exitCode()).isNotZero();
-        assertThat(started.out()).contains("peer0: running", "peer1: did not answer");
-        await(cluster, first, "/scrub?peer=peer0", "\"state\":\"idle\"");
-        assertThat(first.ctl("scrub", "status", "peer0").expectSuccess())
-                .contains("1 found, 0 repaired, 1 unrepairable");
-        assertThat(first.get("/scrub/damage").body()).contains(cid, "no reachable peer has an intact copy");
-        assertThat(first.get("/scrub/copies/" + cid).body()).contains("\"state\":\"damaged\"");
-        await(cluster, first, "/failed", cid);
-        assertThat(first.post("/failed/drop?cid=" + cid).body()).contains("damaged copy");
+            corrupt(first, Arrays.copyOfRange(content, 11 << 20, (11 << 20) + 32));
+            Program.Result started = first.ctl("scrub", "start");
+            assertThat(started.exitCode()).isNotZero();
+            assertThat(started.out()).contains("peer0: running", "peer1: did not answer");
+            await(cluster, first, "/scrub?peer=peer0", "\"state\":\"idle\"");
+            assertThat(first.ctl("scrub", "status", "peer0").expectSuccess())
+                    .contains("1 found, 0 repaired, 1 unrepairable");
+            assertThat(first.get("/scrub/damage").body()).contains(cid, "no reachable peer has an intact copy");
+            assertThat(first.get("/scrub/copies/" + cid).body()).contains("\"state\":\"damaged\"");
+            await(cluster, first, "/failed", cid);
+            assertThat(first.post("/failed/drop?cid=" + cid).body()).contains("damaged copy");
 
-        second.start();
+        } finally {
+            Program.signal("CONT", second.pid());
+        }
         cluster.awaitAllPeersSeenBy(first);
         first.ctl("scrub", "start").expectSuccess();
         await(cluster, second, "/scrub?peer=peer0", "\"found\":1,\"repaired\":1,\"unrepairable\":0");
