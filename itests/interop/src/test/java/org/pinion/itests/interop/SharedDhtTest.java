@@ -109,8 +109,14 @@ class SharedDhtTest {
                     .ipfs("name", "publish", "-Q", "--key=rsa", "--v1compat=false", first)
                     .strip();
         }
-        peer.stop();
-        peer.start();
+        // The node starts anew on a reopened datastore, so it knows only what it has stored.
+        peer.service(
+                        "shell",
+                        "-c",
+                        "bundle:stop org.pinion.ipfsconnector.embedded; bundle:restart org.pinion.datastore.rocksdb;"
+                                + " bundle:start org.pinion.ipfsconnector.embedded")
+                .expectSuccess();
+        peer.awaitReady();
 
         try (KuboNode resolver = client("resolver", server)) {
             assertThat(resolver.ipfs("name", "resolve", ed25519Name)).isEqualToIgnoringNewLines(second);
