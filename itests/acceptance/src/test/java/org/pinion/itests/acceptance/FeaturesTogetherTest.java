@@ -21,16 +21,21 @@ import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.testkit.LastSharedUser;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Three real peers serve users and a name, swap components, and then replace the copies of a peer that they have lost. */
+@UsesSharedCluster({SharedClusters.Kind.CRDT, SharedClusters.Kind.RAFT})
+@LastSharedUser
 class FeaturesTogetherTest {
     @TempDir
     Path folder;
 
     private static void configure(ObjectNode json) {
-        TeamContent.configure(json);
+        TeamContent.configureRunning(json);
         json.withObject("/cluster").put("replication_factor_min", 2).put("replication_factor_max", 2);
         // A busy machine must not make a peer ineligible for a copy.
         json.get("informer").forEach(informer -> ((ObjectNode) informer).put("metric_ttl", "15s"));
@@ -38,32 +43,30 @@ class FeaturesTogetherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
-    void aTeamsContentSurvivesHotSwapsAndTheLossOfAPeer(String consensus) throws Exception {
-        try (ContentCluster cluster =
-                new ContentCluster(3, consensus.equals("raft"), folder, FeaturesTogetherTest::configure)) {
-            TestPeer first = cluster.start().peer(0);
-            TestPeer second = cluster.peer(1);
-            TestPeer lost = cluster.peer(2);
-            TeamContent team = new TeamContent(cluster.peers());
-            team.assertUsersAndTrashOn(cluster.peers());
-            NodeContent endangered = NodeContent.add(
-                    first, "has a copy on the lost peer", "--wait", "--allocations", first.id() + "," + lost.id());
-            assertThat(endangered.isStoredOn(second)).isFalse();
+    void aTeamsContentSurvivesHotSwapsAndTheLossOfAPeer(String consensus, SharedClusters shared) throws Exception {
+        ContentCluster cluster = ContentCluster.of(consensus.equals("raft") ? shared.raft() : shared.crdt(), folder);
+        cluster.reconfigure(FeaturesTogetherTest::configure);
+        TestPeer first = cluster.peer(0);
+        TestPeer second = cluster.peer(1);
+        TestPeer lost = cluster.peer(2);
+        TeamContent team = new TeamContent(cluster.peers());
+        team.assertUsersAndTrashOn(cluster.peers());
+        NodeContent endangered = NodeContent.add(
+                first, "has a copy on the lost peer", "--wait", "--allocations", first.id() + "," + lost.id());
+        assertThat(endangered.isStoredOn(second)).isFalse();
 
-            first.service("shell", "-c", "bundle:restart org.pinion.datastore.rocksdb")
-                    .expectSuccess();
-            assertThat(second.service("shell", "-c", "cluster:swap pintracker map")
-                            .expectSuccess())
-                    .contains("maptracker replaced");
-            first.awaitReady();
-            cluster.discard(lost);
-            cluster.await("the lost peer's copies are replaced", () -> {
-                Program.Result retired = second.ctl("peers", "retire", "--wait", lost.id());
-                return retired.exitCode() == 0 ? "" : retired.toString();
-            });
+        first.service("shell", "-c", "bundle:restart org.pinion.datastore.rocksdb")
+                .expectSuccess();
+        assertThat(second.service("shell", "-c", "cluster:swap pintracker map").expectSuccess())
+                .contains("maptracker replaced");
+        first.awaitReady();
+        cluster.discard(lost);
+        cluster.await("the lost peer's copies are replaced", () -> {
+            Program.Result retired = second.ctl("peers", "retire", "--wait", lost.id());
+            return retired.exitCode() == 0 ? "" : retired.toString();
+        });
 
-            team.assertStoredOn(List.of(first, second));
-            assertThat(endangered.isStoredOn(second)).as(cluster::logs).isTrue();
-        }
+        team.assertStoredOn(List.of(first, second));
+        assertThat(endangered.isStoredOn(second)).as(cluster::logs).isTrue();
     }
 }

@@ -39,21 +39,23 @@ final class TeamContent {
     /** The settings that every peer needs. The Kubo RPC API stays open, for reading the stored bytes. */
     static void configure(ObjectNode json) {
         NodeContent.enableReading(json);
-        json.withObject("/api/kuborpc").put("authentication", "none");
         json.withObject("/names/publisher").put("secret", "ab".repeat(32));
+        configureRunning(json);
+    }
+
+    /** Those of the settings that need no restart. They suffice for peers that serve the Kubo RPC API and share the keys of names. */
+    static void configureRunning(ObjectNode json) {
+        json.withObject("/api/kuborpc").put("authentication", "none");
         json.withObject("/maintenance/trash").put("retention", "24h");
     }
 
     /** Writes through the last of the peers, so that the others have it only by replication. */
     TeamContent(List<TestPeer> peers) throws IOException, InterruptedException {
         TestPeer writer = peers.get(peers.size() - 1);
-        shared = NodeContent.add(writer, "pinned by the operator", "--wait");
+        shared = addAsOperator(writer, "pinned by the operator");
         // Raft accepts records only when every member has shown that it supports them.
-        await(
-                writer,
-                "records can be written",
-                () -> writer.post("/users/admin").status() == 200 ? "" : "not yet");
-        admin = new TokenClient("").create(writer, "admin", "admin", "test");
+        await(writer, "records can be written", () -> writer.post("/users/lead").status() == 200 ? "" : "not yet");
+        admin = new TokenClient(writer.token()).create(writer, "lead", "admin", "test");
         admin.require(writer, "POST", "/users/alice");
         alice = admin.create(writer, "alice", "own", "test");
         peers.forEach(peer -> alice.awaitAnswer(peer, "alice", RaftPeers.LIMIT));
@@ -67,6 +69,16 @@ final class TeamContent {
         admin.require(writer, "POST", "/names/docs/versions?cid=" + shared.cid());
         publish(writer, "first version");
         name = publish(writer, "second version");
+    }
+
+    /** A pin that is made with a token belongs to its user, whereas the local shell is the operator. */
+    private static NodeContent addAsOperator(TestPeer peer, String text) throws IOException {
+        if (peer.token().isEmpty()) {
+            return NodeContent.add(peer, text, "--wait");
+        }
+        NodeContent content = NodeContent.add(peer, text, "--no-pin");
+        peer.service("shell", "-c", "cluster:pin-add --wait " + content.cid()).expectSuccess();
+        return content;
     }
 
     private static String publish(TestPeer peer, String text) throws IOException {
