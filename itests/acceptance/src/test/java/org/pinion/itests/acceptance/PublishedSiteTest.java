@@ -24,10 +24,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LastSharedUser;
+import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** A site from its build folder to a browser, which opens it at a peer that did not publish it. */
+@UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
+@LastSharedUser
 class PublishedSiteTest {
     @TempDir
     Path folder;
@@ -68,50 +73,49 @@ class PublishedSiteTest {
     }
 
     @Test
-    void aBrowserSeesTheSwitchAndTheRollback() throws Exception {
+    void aBrowserSeesTheSwitchAndTheRollback(SharedClusters shared) throws Exception {
         assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
-        int port = TestPeer.freePort();
-        try (TestCluster cluster = TestCluster.of(
-                2, folder, json -> json.withObject("/names/publisher").put("secret", "ab".repeat(32)))) {
-            TestPeer publisher = cluster.peer(0);
-            TestPeer server = cluster.peer(1);
-            server.changeConfiguration(json -> json.withObject("/api/gateway")
-                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + port)
-                    .put("scope", "cluster"));
-            cluster.peers().forEach(TestPeer::startWithoutWaiting);
-            try (Browser browser = new Browser(folder)) {
-                for (TestPeer peer : cluster.peers()) {
-                    cluster.awaitAllPeersSeenBy(peer);
-                    Await.until(
-                            "names are served",
-                            Duration.ofSeconds(60),
-                            () -> peer.get("/names").status() == 204 ? "" : "not yet",
-                            peer::log);
-                }
-                List<String> lines = publish(publisher, "first");
-                String path = lines.get(lines.size() - 1);
-                browser.open(server.apiPort(), "names");
-                String link = String.valueOf(browser.control("Open blog").getDomAttribute("href"));
-                assertThat(link)
-                        .isEqualTo("http://" + path.substring("/ipns/".length()) + ".ipns.localhost:" + port + "/");
-                awaitHeading(browser, link, "first");
-
-                awaitHeading(browser, link + "about", "about");
-                awaitHeading(browser, link + ".well-known/security.txt", "contact");
-                awaitHeading(browser, link + ".env", "missing");
-
-                assertThat(publish(server, "second")).endsWith("link: " + link, path);
-                awaitHeading(browser, link, "second");
-
-                cluster.peers().forEach(preferred -> assertUploadGoesTo(preferred, publisher));
-
-                publisher.stop();
-                browser.open(server.apiPort(), "names/blog");
-                browser.control("Restore").click();
-                browser.find("dialog .primary, dialog .danger").click();
-                browser.awaitText(".toasts", "points to");
-                awaitHeading(browser, link, "first");
+        TestCluster cluster = shared.withUsers();
+        TestPeer publisher = cluster.peer(0);
+        TestPeer server = cluster.peer(1);
+        int port = server.port("gateway");
+        server.changeConfiguration(json -> json.withObject("/api/gateway").put("scope", "cluster"));
+        ContentCluster.of(cluster, folder)
+                .reconfigure(json -> json.withObject("/api/restapi").put("authentication", "none"));
+        cluster.peers().forEach(peer -> peer.with("CLUSTER_TOKEN", ""));
+        try (Browser browser = new Browser(folder)) {
+            for (TestPeer peer : cluster.peers()) {
+                cluster.awaitAllPeersSeenBy(peer);
+                Await.until(
+                        "names are served",
+                        Duration.ofSeconds(60),
+                        () -> peer.get("/names").status() < 300
+                                ? ""
+                                : peer.get("/names").toString(),
+                        peer::log);
             }
+            List<String> lines = publish(publisher, "first");
+            String path = lines.get(lines.size() - 1);
+            browser.open(server.apiPort(), "names");
+            String link = String.valueOf(browser.control("Open blog").getDomAttribute("href"));
+            assertThat(link).isEqualTo("http://" + path.substring("/ipns/".length()) + ".ipns.localhost:" + port + "/");
+            awaitHeading(browser, link, "first");
+
+            awaitHeading(browser, link + "about", "about");
+            awaitHeading(browser, link + ".well-known/security.txt", "contact");
+            awaitHeading(browser, link + ".env", "missing");
+
+            assertThat(publish(server, "second")).endsWith("link: " + link, path);
+            awaitHeading(browser, link, "second");
+
+            cluster.peers().forEach(preferred -> assertUploadGoesTo(preferred, publisher));
+
+            publisher.stop();
+            browser.open(server.apiPort(), "names/blog");
+            browser.control("Restore").click();
+            browser.find("dialog .primary, dialog .danger").click();
+            browser.awaitText(".toasts", "points to");
+            awaitHeading(browser, link, "first");
         }
     }
 }
