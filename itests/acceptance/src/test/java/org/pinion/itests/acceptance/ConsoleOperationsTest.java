@@ -327,11 +327,10 @@ class ConsoleOperationsTest {
                         axis -> assertThat((List<?>) axis).hasSizeBetween(2, 6).doesNotHaveDuplicates());
     }
 
+    /** The simulator's {@code MembersTest} checks that the name also outlasts a restart of the asked peer. */
     @Test
     @Order(9)
-    void aStoppedPeerKeepsItsNameAfterARestartAndCanBeRetiredAndRemoved() throws Exception {
-        first.stop();
-        first.start();
+    void aStoppedPeerKeepsItsNameAndCanBeRetiredAndRemoved() throws Exception {
 
         assertThat(first.ctl("peers", "ls").expectSuccess()).contains(DOOMED + " has been offline");
         assertThat(first.ctl("pin", "add", "--wait", "--name", "late", "bafkqaaa")

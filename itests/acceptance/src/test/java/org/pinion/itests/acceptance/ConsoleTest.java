@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -411,10 +412,14 @@ class ConsoleTest {
         TestPeer third = cluster.peer(2);
         browser.open(open.apiPort(), "overview");
         browser.awaitText("h1", "All 3 peers are healthy");
-        third.kill();
-        browser.awaitText("h1", "1 of 3 peers is unreachable");
-        browser.awaitText(".problems", third.name());
-        third.startWithoutWaiting();
+        // ConsoleOperationsTest shows a peer that was killed.
+        Program.signal("STOP", third.pid());
+        try {
+            browser.awaitText("h1", "1 of 3 peers is unreachable");
+            browser.awaitText(".problems", third.name());
+        } finally {
+            Program.signal("CONT", third.pid());
+        }
         browser.awaitText("h1", "All 3 peers are healthy");
     }
 

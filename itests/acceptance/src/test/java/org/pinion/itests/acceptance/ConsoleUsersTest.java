@@ -37,11 +37,13 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.WindowType;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.LastSharedUser;
 import org.pinion.itests.testkit.NodePackages;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The console for users, in a real browser on a page over plain HTTP, with npm's oidc-provider as the issuer. */
+@UsesSinglePeer
+@LastSharedUser
 class ConsoleUsersTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String CID = "bafkqaatine";
@@ -55,13 +57,9 @@ class ConsoleUsersTest {
 
     /** The first administrator is made in the console of the open API. */
     @BeforeAll
-    static void startPeerAndBrowser() {
+    static void startBrowser(SinglePeer single) {
         assumeTrue(Browser.isThere(), "no chromium and chromedriver on PATH: the console is not tested in a browser");
-        peer = new TestPeer("peer", folder.resolve("peer"))
-                .init(
-                        TestCluster.SECRET,
-                        json -> json.withObject("/maintenance/trash").put("retention", "1h"))
-                .start();
+        peer = single.reset(json -> json.withObject("/maintenance/trash").put("retention", "1h"));
         browser = new Browser(
                 folder,
                 "--host-resolver-rules=MAP *.test 127.0.0.1, MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
@@ -79,12 +77,9 @@ class ConsoleUsersTest {
     }
 
     @AfterAll
-    static void endBoth() {
+    static void closeBrowser() {
         if (browser != null) {
             browser.close();
-        }
-        if (peer != null) {
-            peer.close();
         }
     }
 
