@@ -37,7 +37,7 @@ class CrdtDurabilityTest {
 
     @BeforeAll
     static void start() {
-        cluster = DurabilityScenario.startCluster(false, folder);
+        cluster = DurabilityScenario.startCluster(5, false, folder);
     }
 
     @AfterAll

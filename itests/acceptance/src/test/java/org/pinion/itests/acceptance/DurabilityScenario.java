@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -48,6 +49,7 @@ final class DurabilityScenario implements AutoCloseable {
 
     private static final boolean LONG = Boolean.getBoolean("pinion.long");
     private static final int MAX_CONTENTS = 8;
+    private static final int PACKED_OFFSET = 9_500_000;
 
     /** The capacities of the peers, in the order in which they are created. */
     private static final List<Integer> MEGABYTES = List.of(100, 150, 200, 100, 150, 300, 200);
@@ -70,10 +72,10 @@ final class DurabilityScenario implements AutoCloseable {
         void run() throws Exception;
     }
 
-    /** Starts five peers of uneven sizes. Users come through the pinning service; the other APIs stay open for the checks. */
-    static ContentCluster startCluster(boolean raft, Path folder) {
+    /** Starts peers of uneven sizes. Users come through the pinning service; the other APIs stay open for the checks. */
+    static ContentCluster startCluster(int count, boolean raft, Path folder) {
         AtomicInteger created = new AtomicInteger();
-        ContentCluster cluster = new ContentCluster(5, raft, folder, json -> {
+        ContentCluster cluster = new ContentCluster(count, raft, folder, json -> {
             int index = created.getAndIncrement();
             if (index % 2 == 1) {
                 addDataDisks(json, folder.resolve("peer" + index));
@@ -93,7 +95,7 @@ final class DurabilityScenario implements AutoCloseable {
         }
     }
 
-    /** The short form runs every step once, and the long form repeats them for {@code pinion.durability.seconds}. */
+    /** The short form runs every step once, and the long form repeats them for {@code pinion.durability.seconds}. Four peers remain. */
     static void run(ContentCluster cluster, Path folder) throws Exception {
         long seed = Long.getLong("pinion.seed", LONG ? System.nanoTime() : 1);
         long seconds = Long.getLong("pinion.durability.seconds", LONG ? 900 : 0);
@@ -101,9 +103,11 @@ final class DurabilityScenario implements AutoCloseable {
         cluster.set("maintenance.repair.grace_period", "0s");
         try (DurabilityScenario scenario = new DurabilityScenario(cluster, new Random(seed), folder)) {
             long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-            do {
+            scenario.runEveryStepOnce();
+            while (System.nanoTime() < end) {
+                scenario.run("add a peer", cluster::join);
                 scenario.runEveryStepOnce();
-            } while (System.nanoTime() < end);
+            }
         } finally {
             cluster.restore("maintenance.repair.grace_period");
         }
@@ -138,7 +142,7 @@ final class DurabilityScenario implements AutoCloseable {
         }
     }
 
-    /** Exports the pin set, runs the other steps in a random order, and imports the export again. */
+    /** Exports the pin set, runs the other steps in a random order, removes a peer, and imports the export again. */
     private void runEveryStepOnce() throws Exception {
         run("add", () -> add(1));
         run("add", () -> add(2));
@@ -148,17 +152,16 @@ final class DurabilityScenario implements AutoCloseable {
                 Map.entry("add", () -> add(1 + random.nextInt(3))),
                 Map.entry("change replication", this::changeReplication),
                 Map.entry("pause holders", this::pauseHolders),
-                Map.entry("replace a peer", this::replacePeer),
-                Map.entry("drain two peers and kill one", this::drainAndKill),
+                Map.entry("drain two peers", this::drainTwoPeers),
                 Map.entry("add, rebalance and kill the holder", this::addRebalanceAndKill),
                 Map.entry("scrub a damaged copy", this::scrub),
                 Map.entry("collect garbage at the watermark", this::fillWithGarbage),
-                Map.entry("kill the holders of a push", this::killHoldersOfPush),
-                Map.entry("corrupt a copy", this::corrupt)));
+                Map.entry("kill the holders of a push and corrupt a copy", this::killHoldersOfPush)));
         Collections.shuffle(steps, random);
         for (Map.Entry<String, Step> step : steps) {
             run(step.getKey(), step.getValue());
         }
+        run("remove a peer", this::removePeer);
         run("import an old export", this::importOldExport);
         while (contents.size() > MAX_CONTENTS - 3) {
             any(cluster.peers()).ctl("pin", "rm", contents.remove(0).cid()).expectSuccess();
@@ -216,6 +219,15 @@ final class DurabilityScenario implements AutoCloseable {
         return content;
     }
 
+    /** Adds two copies of a file whose end is stored in a pack, through the first of the preferred holders. */
+    private Content addPacked(TestPeer... preferred) throws IOException {
+        Content content = cluster.add(preferred[0], random, 10_000_000, 2, preferred);
+        contents.add(content);
+        copies.put(content, 2);
+        cluster.awaitReplicated(content);
+        return content;
+    }
+
     private void changeReplication() {
         String replication = Integer.toString(1 + random.nextInt(3));
         String[] command = {
@@ -256,11 +268,13 @@ final class DurabilityScenario implements AutoCloseable {
 
     /**
      * Kills both holders of a chain right after a large add was acknowledged. The add pins nothing, so that neither can
-     * fetch its copy again or lose its allocation while it is down.
+     * fetch its copy again or lose its allocation while it is down. Meanwhile, the copy of another pin is damaged on one of them.
      */
     private void killHoldersOfPush() throws Exception {
         List<TestPeer> peers = new ArrayList<>(cluster.peers());
         Collections.shuffle(peers, random);
+        TestPeer victim = peers.get(1);
+        Content damaged = addPacked(victim, peers.get(0));
         byte[] bytes = new byte[12_000_000];
         random.nextBytes(bytes);
         String query = "no-pin=true&replication-min=2&replication-max=2&user-allocations="
@@ -272,9 +286,16 @@ final class DurabilityScenario implements AutoCloseable {
         line.path("allocations").forEach(id -> named.add(id.asText()));
         List<TestPeer> holders = allocatedPeers(named);
         assertThat(holders).hasSize(2);
-        holders.forEach(TestPeer::kill);
-        holders.forEach(TestPeer::startWithoutWaiting);
-        holders.forEach(TestPeer::awaitReady);
+        // On a busy machine the push may have gone to another peer than the victim.
+        Set<TestPeer> killed = new LinkedHashSet<>(holders);
+        killed.add(victim);
+        killed.forEach(TestPeer::kill);
+        assertThat(ContentCluster.flipBit(victim, damaged, PACKED_OFFSET))
+                .as("files damaged")
+                .isNotEmpty();
+        killed.forEach(TestPeer::startWithoutWaiting);
+        killed.forEach(TestPeer::awaitReady);
+        checkDamagedCopy(victim, damaged);
         cluster.collectGarbage();
         for (TestPeer holder : holders) {
             assertThat(cluster.hasCopy(holder, new Content(line.path("cid").asText(), bytes)))
@@ -283,8 +304,8 @@ final class DurabilityScenario implements AutoCloseable {
         }
     }
 
-    /** Removes the only holder of some content, throws its disk away, and starts a new peer. */
-    private void replacePeer() throws Exception {
+    /** Removes the only holder of some content, and throws its disk away. */
+    private void removePeer() throws Exception {
         Content content = anyWith(count -> count == 1, 1);
         TestPeer leaving = allocatedPeers(ContentCluster.allocations(cluster.peer(0), content))
                 .get(0);
@@ -292,19 +313,10 @@ final class DurabilityScenario implements AutoCloseable {
                 any(cluster.peers().stream().filter(peer -> peer != leaving).toList());
         through.ctl("peers", "rm", leaving.id()).expectSuccess();
         cluster.discard(leaving);
-        checkNoCopyWasDeleted();
-        cluster.join();
     }
 
     /** Guarantee 2: once a peer has read its damaged copy, it reports {@code pinned} only with a complete one. */
-    private void corrupt() throws Exception {
-        Content content = anyWith(count -> count >= 2, 2);
-        TestPeer victim = any(allocatedPeers(ContentCluster.allocations(cluster.peer(0), content)));
-        victim.stop();
-        assertThat(ContentCluster.flipBit(victim, content, 1000))
-                .as("files damaged")
-                .isNotEmpty();
-        victim.start();
+    private void checkDamagedCopy(TestPeer victim, Content content) throws Exception {
         copies.merge(content, -1, Integer::sum);
         if (!cluster.hasCopy(victim, content)
                 && ContentCluster.status(victim, content).equals("pinned")) {
@@ -314,8 +326,8 @@ final class DurabilityScenario implements AutoCloseable {
         }
     }
 
-    /** Drains the holder of a last copy and another peer at once. The victim is a source, a target or the controller. */
-    private void drainAndKill() throws Exception {
+    /** Drains the holder of a last copy and another peer at once. The long form kills a source, a target or the controller. */
+    private void drainTwoPeers() throws Exception {
         Content content = anyWith(count -> count == 1, 1);
         TestPeer holder = allocatedPeers(ContentCluster.allocations(cluster.peer(0), content))
                 .get(0);
@@ -326,7 +338,10 @@ final class DurabilityScenario implements AutoCloseable {
                         .toList()));
         TestPeer through = any(cluster.peers());
         leaving.forEach(peer -> through.ctl("peers", "drain", peer.name()).expectSuccess());
-        killAndRestart(any(cluster.peers()));
+        if (LONG) {
+            // The simulator's DrainTest and MoveFaultsTest have this fault in every run.
+            killAndRestart(any(cluster.peers()));
+        }
         for (TestPeer peer : leaving) {
             assertThat(through.ctl("peers", "drain", "--wait", peer.id()).expectSuccess())
                     .contains("safe to remove");
@@ -363,11 +378,8 @@ final class DurabilityScenario implements AutoCloseable {
     /** The damage is in a block that nobody reads, so only the scrub can find it. */
     private void scrub() throws Exception {
         TestPeer victim = any(cluster.peers());
-        Content content = cluster.add(victim, random, 10_000_000, 2, victim);
-        contents.add(content);
-        copies.put(content, 2);
-        cluster.awaitReplicated(content);
-        assertThat(ContentCluster.flipBit(victim, content, 9_500_000)).isNotEmpty();
+        Content content = addPacked(victim);
+        assertThat(ContentCluster.flipBit(victim, content, PACKED_OFFSET)).isNotEmpty();
         cluster.scrub(victim);
         cluster.await("the damage is repaired", () -> {
             JsonNode status = ContentCluster.scrubStatus(victim);

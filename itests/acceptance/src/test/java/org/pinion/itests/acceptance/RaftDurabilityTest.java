@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The guarantees under Raft, checked against the stored bytes. The cases take turns on five peers, and the last ones shrink the cluster.
+ * The guarantees under Raft, checked against the stored bytes. The cases take turns on four peers, and the last ones shrink the cluster.
  * The simulator's {@code RandomRunsTest} has the seeded sequences of faults under Raft.
  */
 class RaftDurabilityTest {
@@ -32,7 +32,7 @@ class RaftDurabilityTest {
 
     @BeforeAll
     static void start() {
-        cluster = DurabilityScenario.startCluster(true, folder);
+        cluster = DurabilityScenario.startCluster(4, true, folder);
     }
 
     @AfterAll

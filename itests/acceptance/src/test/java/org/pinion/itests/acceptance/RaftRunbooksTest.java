@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -306,10 +308,17 @@ class RaftRunbooksTest {
 
     @Test
     @Order(14)
-    void aMemberStartedWithLeaveLeavesWhenItStops() throws IOException {
+    void aMemberStartedWithLeaveMovesItsPinsAndLeavesWhenItStops() throws Exception {
+        String text = IntStream.range(0, 500_000).mapToObj("%10d"::formatted).collect(Collectors.joining());
+        NodeContent only = NodeContent.add(b, text, "--rmin", "1", "--rmax", "1", "--allocations", b.id());
+        assertThat(only.isStoredOn(a)).isFalse();
+
         assertThat(b.stop()).isZero();
 
+        a.ctl("ipfs", "gc", "--local").expectSuccess();
+        assertThat(only.isStoredOn(a)).as(b::log).isTrue();
         awaitMembers(a, 1);
+        assertThat(a.get("/health/raft").body()).doesNotContain(b.id());
         add(a, "alone").awaitOn(List.of(a));
     }
 

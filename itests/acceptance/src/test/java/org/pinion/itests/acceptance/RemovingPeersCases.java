@@ -28,7 +28,7 @@ import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
-/** A Raft cluster with default repinning shrinks from five peers to one, in each of the ways in which a peer can go. */
+/** A Raft cluster with default repinning shrinks from four peers to one by removals. {@link RaftRunbooksTest} has a peer that leaves. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class RemovingPeersCases {
     private static final Random RANDOM = new Random(1);
@@ -36,7 +36,7 @@ abstract class RemovingPeersCases {
     private final ContentCluster cluster;
     private final TestPeer first;
 
-    /** The cluster has five peers and no pins when the first case begins. */
+    /** The cluster has four peers and no pins when the first case begins. */
     RemovingPeersCases(ContentCluster cluster) {
         this.cluster = cluster;
         first = cluster.peer(0);
@@ -45,21 +45,21 @@ abstract class RemovingPeersCases {
     @Test
     @Order(1)
     void aPeerWhosePinsHaveNoOtherPlaceIsNotRemoved() throws Exception {
-        Content content = cluster.add(first, RANDOM, 1000, 5);
+        Content content = cluster.add(first, RANDOM, 1000, 4);
         cluster.awaitReplicated(content);
 
-        Program.Result refused = first.ctl("peers", "rm", cluster.peer(4).id());
+        Program.Result refused = first.ctl("peers", "rm", cluster.peer(3).id());
 
         assertThat(refused.exitCode()).isNotZero();
         assertThat(refused.out()).contains("was not removed: 1 pin would", content.cid(), "--force");
-        assertThat(ContentCluster.allocations(first, content)).hasSize(5);
+        assertThat(ContentCluster.allocations(first, content)).hasSize(4);
         first.ctl("pin", "rm", content.cid()).expectSuccess();
     }
 
     @Test
     @Order(2)
     void aLivePeerEndsOnlyWhenOthersHaveAllItsContent() throws Exception {
-        TestPeer leaving = cluster.peer(4);
+        TestPeer leaving = cluster.peer(3);
         List<Content> contents = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             contents.add(cluster.add(first, RANDOM, 20_000_000, 1, leaving));
@@ -91,23 +91,6 @@ abstract class RemovingPeersCases {
 
     @Test
     @Order(3)
-    void leaveOnShutdownMovesThePinsFirst() throws Exception {
-        TestPeer leaving = cluster.peer(3);
-        ChangedSettings.apply(leaving, "cluster.leave_on_shutdown", "true");
-        Content content = cluster.add(first, RANDOM, 5_000_000, 1, leaving);
-
-        leaving.stop();
-        cluster.discard(leaving);
-        cluster.collectGarbage();
-
-        assertThat(cluster.holders(content)).as(leaving::log).isNotEmpty();
-        cluster.await(
-                "it is no member", () -> first.get("/health/raft").body().contains(leaving.id()) ? leaving.log() : "");
-        first.ctl("pin", "rm", content.cid()).expectSuccess();
-    }
-
-    @Test
-    @Order(4)
     void aDeadPeerIsRemovedAtOnceAndThePinsLeftShortAreCounted() throws Exception {
         TestPeer dead = cluster.peer(2);
         Content content = cluster.add(first, RANDOM, 100_000, 2, dead, cluster.peer(1));
@@ -122,7 +105,7 @@ abstract class RemovingPeersCases {
     }
 
     @Test
-    @Order(5)
+    @Order(4)
     @EnabledIfSystemProperty(
             named = "pinion.long",
             matches = "true",
@@ -152,7 +135,7 @@ abstract class RemovingPeersCases {
     }
 
     @Test
-    @Order(6)
+    @Order(5)
     void forceRemovesAPeerWhosePinsHaveNoOtherPlace() {
         TestPeer leaving = cluster.peer(1);
         assertThat(first.ctl("peers", "rm", leaving.id()).out()).contains("was not removed");
