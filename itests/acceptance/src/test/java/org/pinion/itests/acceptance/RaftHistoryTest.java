@@ -75,7 +75,7 @@ class RaftHistoryTest {
         clients.awaitSteps(STEPS_AFTER_A_FAULT);
         peers.stopWhileOthersAreAsked(leader(), NEW_LEADER);
         losePower(power.get());
-        killTheLeaderAndThenTheMajority();
+        killTheLeaderAndThenLoseTheQuorum();
         long end = System.nanoTime() + Long.getLong("pinion.history.seconds", LONG ? 300 : 0) * 1_000_000_000L;
         while (System.nanoTime() < end) {
             injectAnyFault(random);
@@ -158,7 +158,7 @@ class RaftHistoryTest {
         clients.awaitSteps(STEPS_AFTER_A_FAULT);
     }
 
-    private void killTheLeaderAndThenTheMajority() throws Exception {
+    private void killTheLeaderAndThenLoseTheQuorum() throws Exception {
         TestPeer first = leader();
         long before = System.nanoTime();
         first.kill();
@@ -166,14 +166,15 @@ class RaftHistoryTest {
 
         TestPeer survivor = peers.besides(first);
         TestPeer second = peers.besides(first, survivor);
-        second.kill();
+        // The power loss has already killed a majority.
+        Program.signal("STOP", second.pid());
         assertThat(survivor.post("/pins/" + RaftPeers.cid("without a majority")).status())
                 .isEqualTo(503);
         assertThat(survivor.get("/allocations/" + RaftPeers.cid("meanwhile")).status())
                 .isEqualTo(200);
 
         first.startWithoutWaiting();
-        second.start();
+        Program.signal("CONT", second.pid());
         first.awaitReady();
         awaitWrites();
     }
