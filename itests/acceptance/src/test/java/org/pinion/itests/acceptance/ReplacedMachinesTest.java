@@ -183,22 +183,24 @@ class ReplacedMachinesTest {
                     Files.createDirectories(founder.folder()).resolve(file));
         }
 
-        assertClosedWhileSilent(founder, members);
-
-        // A Raft member without its log has to be added again, as RaftRunbooksTest does.
-        if (consensus.equals("crdt")) {
-            founder.kill();
-            founder.start("--bootstrap", members.get(0).clusterAddress());
+        if (consensus.equals("raft")) {
+            // A Raft member without its log has to be added again, as RaftRunbooksTest does.
+            assertClosedWhileSilent(founder, members);
+        } else {
+            assertClosedWhileSilent(
+                    founder, members, "--bootstrap", members.get(0).clusterAddress());
+            founder.awaitReady();
             assertThat(Rest.send("GET", founder.apiPort(), "/id").status()).isEqualTo(401);
             admin.require(founder, "GET", "/id");
         }
         founder.kill();
     }
 
-    private void assertClosedWhileSilent(TestPeer starting, List<TestPeer> others) throws Exception {
+    private void assertClosedWhileSilent(TestPeer starting, List<TestPeer> others, String... arguments)
+            throws Exception {
         others.forEach(other -> Program.signal("STOP", other.pid()));
         try {
-            JoiningTest.assertClosed(starting.startWithoutWaiting(), "has not reached a member");
+            JoiningTest.assertClosed(starting.startWithoutWaiting(arguments), "has not reached a member");
         } finally {
             others.forEach(other -> Program.signal("CONT", other.pid()));
         }
