@@ -34,11 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.NodePackages;
-import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Helia, on an HTTPS page in Chromium, fetches content from the embedded node over its announced {@code /tls/ws} address. */
 @Tag("kubo")
+@UsesSinglePeer
 class BrowserHeliaTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -68,7 +68,7 @@ class BrowserHeliaTest {
     }
 
     @Test
-    void heliaInTheBrowserFetchesOverTheSecureWebSocket() throws Exception {
+    void heliaInTheBrowserFetchesOverTheSecureWebSocket(SinglePeer single) throws Exception {
         String heliaHome = System.getenv().getOrDefault("HELIA_HOME", "");
         NodePackages.skipIf("Helia in a browser", heliaHome.isEmpty() ? "no Helia; set HELIA_HOME" : "");
         Assumptions.assumeTrue(Browser.isThere(), "no chromium and chromedriver on the PATH");
@@ -77,19 +77,18 @@ class BrowserHeliaTest {
         int webSocketPort = TestPeer.freePort();
         byte[] content = new byte[3_000_000];
         new Random(44).nextBytes(content);
-        try (TestPeer peer = new TestPeer("browsers", folder.resolve("peer")).init(TestCluster.SECRET, json -> {
-                    ObjectNode gateway = json.withObject("/api/gateway")
-                            .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort);
-                    ObjectNode node =
-                            json.withObject("/ipfs_connector/embedded").put("host_name", "localhost");
-                    node.putArray("listen_multiaddresses").add("/ip4/127.0.0.1/tcp/" + webSocketPort + "/tls/ws");
-                    for (ObjectNode section : List.of(gateway, node)) {
-                        section.put("ssl_cert_file", pem.certificate().toString())
-                                .put("ssl_key_file", pem.key().toString());
-                    }
-                });
-                Browser browser = new Browser(folder.resolve("browser"), "--ignore-certificate-errors")) {
-            peer.start();
+        TestPeer peer = single.reset(json -> {
+            ObjectNode gateway = json.withObject("/api/gateway")
+                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort);
+            ObjectNode node = json.withObject("/ipfs_connector/embedded").put("host_name", "localhost");
+            node.putArray("listen_multiaddresses").add("/ip4/127.0.0.1/tcp/" + webSocketPort + "/tls/ws");
+            for (ObjectNode section : List.of(gateway, node)) {
+                section.put("ssl_cert_file", pem.certificate().toString())
+                        .put("ssl_key_file", pem.key().toString());
+            }
+        });
+        try (Browser browser = new Browser(folder.resolve("browser"), "--ignore-certificate-errors")) {
+
             String page = peer.ctl("add", "-r", "-Q", site(heliaHome).toString())
                     .expectSuccess()
                     .strip();

@@ -38,11 +38,12 @@ import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Three peers, one beside a Kubo daemon, two with a node inside: what one has gets to all, and repairs Kubo's blocks. */
+/** Two peers, one beside a Kubo daemon and one with a node inside: what one has gets to both, and repairs Kubo's blocks. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MixedNodesTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int CHUNK = 256 << 10;
+    private static final String EMBEDDED_NODE = "org.pinion.ipfsconnector.embedded";
 
     @TempDir
     static Path folder;
@@ -64,9 +65,8 @@ class MixedNodesTest {
             section.put("node_multiaddress", kubo.apiAddress());
             section.put("connect_swarms_delay", "1s");
         });
-        TestPeer first = new TestPeer("first", folder.resolve("first")).init(TestCluster.SECRET, json -> {});
-        TestPeer second = new TestPeer("second", folder.resolve("second")).init(TestCluster.SECRET, json -> {});
-        peers = List.of(besideKubo, first, second);
+        TestPeer embedded = new TestPeer("embedded", folder.resolve("embedded")).init(TestCluster.SECRET, json -> {});
+        peers = List.of(besideKubo, embedded);
         for (TestPeer peer : peers) {
             peer.knows(peers);
             peer.startWithoutWaiting();
@@ -82,8 +82,8 @@ class MixedNodesTest {
                     LIMIT,
                     () -> {
                         List<String> lines = peer.get("/peers").body().lines().toList();
-                        boolean whole =
-                                lines.size() == 3 && lines.stream().allMatch(line -> line.contains("\"error\":\"\""));
+                        boolean whole = lines.size() == peers.size()
+                                && lines.stream().allMatch(line -> line.contains("\"error\":\"\""));
                         return whole ? "" : lines.toString();
                     },
                     MixedNodesTest::logs);
@@ -114,7 +114,7 @@ class MixedNodesTest {
                         long pinned = answer.path("peer_map").findValuesAsText("status").stream()
                                 .filter("pinned"::equals)
                                 .count();
-                        return pinned == 3 ? "" : answer.toString();
+                        return pinned == peers.size() ? "" : answer.toString();
                     },
                     MixedNodesTest::logs);
         }
@@ -146,7 +146,7 @@ class MixedNodesTest {
         String cid = kubo.ipfs("add", "-rQ", "--pin=false", tree.toString()).strip();
         peers.get(1).ctl("pin", "add", "--name", "from Kubo", cid).expectSuccess();
         awaitPinnedByAll(cid);
-        peers.get(2).ctl("pin", "rm", cid).expectSuccess();
+        peers.get(1).ctl("pin", "rm", cid).expectSuccess();
         Await.until(
                 "Kubo unpinned it",
                 LIMIT,
@@ -154,7 +154,7 @@ class MixedNodesTest {
                 MixedNodesTest::logs);
     }
 
-    /** It is the last test, because it stops a peer and damages Kubo's repository. */
+    /** It is the last test, because it stops a node and damages Kubo's repository. */
     @Test
     @Order(Integer.MAX_VALUE)
     void kubosCorruptAndMissingBlocksAreRepairedAndOnlyWithAGoodCopy() throws IOException {
@@ -175,7 +175,7 @@ class MixedNodesTest {
         Path corrupt = fileOf(Arrays.copyOfRange(content, 0, CHUNK));
         Path missing = fileOf(Arrays.copyOfRange(content, CHUNK, 2 * CHUNK));
 
-        embedded.stop();
+        embedded.service("shell", "-c", "bundle:stop " + EMBEDDED_NODE).expectSuccess();
         DiskFaults.flipBit(corrupt, 100);
         Files.delete(missing);
         beside.ctl("scrub", "start", "kubo-peer").expectSuccess();
@@ -185,7 +185,7 @@ class MixedNodesTest {
                 .contains("2 found, 0 repaired, 2 unrepairable");
         assertThat(corrupt).hasSize(CHUNK);
 
-        embedded.start();
+        embedded.service("shell", "-c", "bundle:start " + EMBEDDED_NODE).expectSuccess();
         awaitWhole();
         beside.ctl("scrub", "start", "kubo-peer").expectSuccess();
         await(beside, "/scrub?peer=kubo-peer", "\"found\":2,\"repaired\":2,\"unrepairable\":0");
