@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.MembershipSnapshot;
 
 /** Decides from the membership which of the allocated peers an add sends its blocks to. Pure. */
@@ -61,9 +60,7 @@ final class AddRouting {
     }
 
     private static List<PeerId> counting(MembershipSnapshot members, List<PeerId> peers) {
-        return mayHold(members, peers).stream()
-                .filter(peer -> members.of(peer).role() != MemberState.Role.FOLLOWER)
-                .toList();
+        return peers.stream().filter(peer -> members.of(peer).counts()).toList();
     }
 
     private static List<PeerId> mayHold(MembershipSnapshot members, List<PeerId> peers) {

@@ -65,7 +65,7 @@ final class Destinations implements AutoCloseable {
     private final Queries queries;
     private final Executors executors;
     private final Workers dialers;
-    private final BlockCalls calls;
+    private final BlockCallLimiter calls;
     private final Part<Members> members;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -80,7 +80,7 @@ final class Destinations implements AutoCloseable {
         push = parts.of(BlockPush.class);
         queries = new Queries(parts);
         dialers = executors.workers("adder", DIAL_THREADS, WAITING_DIALS);
-        calls = new BlockCalls(rpc, executors);
+        calls = new BlockCallLimiter(rpc, executors);
         members = parts.of(Members.class);
     }
 

@@ -39,7 +39,7 @@ import org.pinion.cluster.overview.OverviewEndpoint;
 import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.cluster.status.StatusService;
-import org.pinion.cluster.stored.StoredPinsService;
+import org.pinion.cluster.stored.PinStorageService;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -126,7 +126,7 @@ public final class ClusterService {
         pinning.register(services);
         services.add(PinStatuses.class, new StatusService(peer, pinning.shards()));
         heartbeat.register(services);
-        new StoredPinsService(peer).register(services);
+        new PinStorageService(peer).register(services);
         jobs.register(services);
         OverviewEndpoint overview =
                 new OverviewEndpoint(peer, heartbeat.members(), health.underReplicatedPins(), jobs::of);

@@ -29,13 +29,13 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinCodec;
-import org.pinion.toolkit.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedSharedPins;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.job.Scan;
 
-/** Deletes the rows of {@link RemovedPins} that no review needs any more. It also runs on followers, which review nothing. Any thread. */
+/** Deletes the rows of {@link RemovedSharedPins} that no review needs any more. It also runs on followers, which review nothing. Any thread. */
 final class RemovedPinsJob {
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
@@ -65,7 +65,10 @@ final class RemovedPinsJob {
         store = datastore;
         this.pins = pins;
         rows = new Scan<>(
-                peer.parts(), executors, after -> RemovedPins.list(datastore.get(), codec.get(), after), Pin::cid);
+                peer.parts(),
+                executors,
+                after -> RemovedSharedPins.list(datastore.get(), codec.get(), after),
+                Pin::cid);
         job = peer.job("owners.cleanup", JobScope.EVERY_PEER)
                 .needs(store, codec)
                 .debounce(INTERVAL)
@@ -89,7 +92,7 @@ final class RemovedPinsJob {
         });
         if (!obsolete.isEmpty()) {
             WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
-            obsolete.forEach(pin -> RemovedPins.clear(batch, pin.cid()));
+            obsolete.forEach(pin -> RemovedSharedPins.clear(batch, pin.cid()));
             store.get().write(batch, Datastore.Durability.LATER);
         }
         if (!ended) {

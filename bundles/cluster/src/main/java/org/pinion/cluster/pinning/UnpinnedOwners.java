@@ -31,7 +31,7 @@ import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.UnpinHolds;
-import org.pinion.toolkit.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedSharedPins;
 
 /**
  * Ends the owners of removed pins, because a peer of IPFS Cluster unpins as an operator but ends no owner. Raft has no such members, so
@@ -62,9 +62,9 @@ final class UnpinnedOwners {
         this.reconciler = reconciler;
     }
 
-    /** See {@link RemovedPins}. */
+    /** See {@link RemovedSharedPins}. */
     Optional<Pin> removedPin(Cid cid) {
-        return RemovedPins.get(store.get(), codec.get(), cid);
+        return RemovedSharedPins.get(store.get(), codec.get(), cid);
     }
 
     /**

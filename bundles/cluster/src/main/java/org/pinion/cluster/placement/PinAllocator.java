@@ -30,7 +30,6 @@ import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.ComponentSwaps;
 import org.pinion.cluster.heartbeat.FullPeers;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
-import org.pinion.cluster.stored.StorageRule;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -277,7 +276,7 @@ public final class PinAllocator implements Placement {
                 fullPeers.full(),
                 filters,
                 peer -> exclusion(peer, settings),
-                peer -> roles == null || StorageRule.counts(roles.of(peer)));
+                peer -> roles == null || roles.of(peer).counts());
     }
 
     /** The peers that may be allocated a pin now, with the metrics that the allocator needs. */

@@ -42,7 +42,7 @@ final class CopySubscriptions {
     private final Lane lane;
     private final Part<PinState> state;
     private final VerifiedStatuses statuses;
-    private final PinChanges changes;
+    private final WatchedPinListener changes;
     private final PeerBatches notifications;
     private final Map<Cid, Subscribers> subscribers = new ConcurrentHashMap<>();
     private final AtomicBoolean expiryPlanned = new AtomicBoolean();
@@ -66,7 +66,7 @@ final class CopySubscriptions {
         statuses = new VerifiedStatuses(local);
         notifications = new PeerBatches(
                 lane, (peer, cids) -> queries.send(peer, WatchProtocol.CHANGED, new WatchProtocol.CidBatch(cids)));
-        changes = new PinChanges(local.parts(), () -> !subscribers.isEmpty(), this::changed);
+        changes = new WatchedPinListener(local.parts(), () -> !subscribers.isEmpty(), this::changed);
     }
 
     /** Blocks while the tracker checks the copies. */

@@ -29,7 +29,7 @@ import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.MembershipSnapshot;
 
 /** The definition of "stored", for a pin that is not the root of sharded content. Pure. */
-public final class StorageRule {
+final class StorageRule {
     private StorageRule() {}
 
     /**
@@ -66,17 +66,11 @@ public final class StorageRule {
         }
     }
 
-    /** Whether a peer's copy counts towards the minimum of every pin that it holds. */
-    public static boolean counts(MemberState peer) {
-        return peer.mayHoldContent()
-                && (peer.role() == MemberState.Role.MEMBER || peer.role() == MemberState.Role.UNDECLARED);
-    }
-
     /** The peers on whose reports the status of a pin depends. */
     static List<MemberState> peersToAsk(Pin pin, PeerView peers) {
         List<MemberState> counted = counted(pin, peers);
         Stream<MemberState> substitutes = !pin.isEverywhere() && counted.size() < minimum(pin)
-                ? allocated(pin, peers).filter(peer -> !counts(peer) && peer.mayHoldContent())
+                ? allocated(pin, peers).filter(peer -> !peer.counts() && peer.mayHoldContent())
                 : Stream.empty();
         return Stream.concat(counted.stream(), substitutes)
                 .filter(peers::mayBeOnline)
@@ -96,7 +90,7 @@ public final class StorageRule {
                                 && !peers.nodeDown().contains(peer.peer())))
                 .toList();
         List<String> offline = peers.members().peers().stream()
-                .filter(peer -> counts(peer) && peer.role() == MemberState.Role.MEMBER && !peers.mayBeOnline(peer))
+                .filter(peer -> peer.counts() && peer.role() == MemberState.Role.MEMBER && !peers.mayBeOnline(peer))
                 .map(MemberState::name)
                 .toList();
         return sum(able.isEmpty() ? online : able, Math.max(1, able.size()), copies, offline);
@@ -111,7 +105,7 @@ public final class StorageRule {
         Comparator<HeldCopy> bestFirst =
                 Comparator.comparing((HeldCopy copy) -> !copy.isComplete()).thenComparing(HeldCopy::failed);
         Stream<MemberState> substitutes = allocated(pin, peers)
-                .filter(peer -> !counts(peer))
+                .filter(peer -> !peer.counts())
                 .sorted(Comparator.comparing((MemberState peer) -> !peer.mayHoldContent())
                         .thenComparing(copies, bestFirst))
                 .limit(Math.max(0, minimum(pin) - counted.size()));
@@ -148,7 +142,7 @@ public final class StorageRule {
         return (pin.isEverywhere()
                         ? peers.members().peers().stream().filter(peers::mayBeOnline)
                         : allocated(pin, peers))
-                .filter(StorageRule::counts)
+                .filter(MemberState::counts)
                 .toList();
     }
 

@@ -55,7 +55,7 @@ final class StorageWatcher {
     private final Part<PinState> state;
     private final Part<Members> members;
     private final Part<PeerNames> pings;
-    private final PinChanges changes;
+    private final WatchedPinListener changes;
     private final AtomicBoolean updatePlanned = new AtomicBoolean();
 
     /** Guarded by this. */
@@ -77,12 +77,12 @@ final class StorageWatcher {
         state = local.part(PinState.class);
         members = local.part(Members.class);
         pings = local.part(PeerNames.class);
-        changes = new PinChanges(
+        changes = new WatchedPinListener(
                 local.parts(), () -> !byCid.isEmpty(), cid -> watchesOf(cid).forEach(this::wake));
         local.parts().untilClosed(this::close);
     }
 
-    /** As {@link org.pinion.spi.stored.StoredPins#watch}. */
+    /** As {@link org.pinion.spi.stored.PinStorage#watch}. */
     StatusMailbox watch(Cid cid) {
         ContentWatch watch = new ContentWatch(context, cid, this::wake, this::ended);
         synchronized (this) {

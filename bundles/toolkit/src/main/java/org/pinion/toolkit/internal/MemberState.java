@@ -52,4 +52,9 @@ public record MemberState(PeerId peer, String name, Role role, boolean trusted, 
     public boolean mayHoldContent() {
         return contentRefusal.isEmpty();
     }
+
+    /** Whether its copy counts towards the minimum of every pin that it holds. */
+    public boolean counts() {
+        return mayHoldContent() && (role == Role.MEMBER || role == Role.UNDECLARED);
+    }
 }

@@ -46,8 +46,8 @@ import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.QueryHandler;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
-import org.pinion.spi.stored.StoredPins;
 
 class StoredPinsTest {
     private static final Cid CID = TrackerFakes.cid(1);
@@ -88,11 +88,11 @@ class StoredPinsTest {
     }
 
     private CompletableFuture<StorageStatus> stored() {
-        return peer(0).get(StoredPins.class).whenStored(CID, LIMIT).toCompletableFuture();
+        return peer(0).get(PinStorage.class).whenStored(CID, LIMIT).toCompletableFuture();
     }
 
     private StorageStatus storedWithin(int seconds) {
-        return await(peer(0).get(StoredPins.class).whenStored(CID, Duration.ofSeconds(seconds)));
+        return await(peer(0).get(PinStorage.class).whenStored(CID, Duration.ofSeconds(seconds)));
     }
 
     private CompletableFuture<StorageStatus> stillWaitingAfter(int seconds) {

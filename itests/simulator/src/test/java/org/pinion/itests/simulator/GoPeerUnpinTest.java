@@ -34,7 +34,7 @@ import org.pinion.spi.access.Role;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.toolkit.internal.OwnerLookup;
-import org.pinion.toolkit.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedSharedPins;
 
 /** A peer of IPFS Cluster replaces a user's pin, and removes it before a Pinion peer has restored its marks. */
 class GoPeerUnpinTest {
@@ -184,7 +184,7 @@ class GoPeerUnpinTest {
     }
 
     private static boolean remembersRemoval(SimulatedPeer peer) {
-        return RemovedPins.get(peer.disk, peer.get(PinCodec.class), CID).isPresent();
+        return RemovedSharedPins.get(peer.disk, peer.get(PinCodec.class), CID).isPresent();
     }
 
     private void restartAll() {

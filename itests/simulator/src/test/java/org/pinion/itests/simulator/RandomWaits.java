@@ -28,8 +28,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
-import org.pinion.spi.stored.StoredPins;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;
@@ -68,7 +68,7 @@ final class RandomWaits {
         Instant began = cluster.now();
         SimulatedProcess process = peer.process();
         process.schedule(Duration.ZERO, () -> {
-            var unused = peer.get(StoredPins.class).whenStored(cid, TIMEOUT).thenAccept(status -> {
+            var unused = peer.get(PinStorage.class).whenStored(cid, TIMEOUT).thenAccept(status -> {
                 if (process.isAlive()) {
                     succeeded(peer, cid, began, status);
                 }

@@ -59,7 +59,7 @@ import org.pinion.cluster.overview.OverviewEndpoint;
 import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.cluster.status.StatusService;
-import org.pinion.cluster.stored.StoredPinsService;
+import org.pinion.cluster.stored.PinStorageService;
 import org.pinion.config.TestSection;
 import org.pinion.config.live.SimulatedConfig;
 import org.pinion.config.schema.SettingValues;
@@ -247,7 +247,7 @@ public final class SimulatedProcess {
         pinning.register(registered);
         registered.add(PinStatuses.class, new StatusService(local, pinning.shards()));
         heartbeat.register(registered);
-        new StoredPinsService(local).register(registered);
+        new PinStorageService(local).register(registered);
         JobsModule jobs = new JobsModule(local, heartbeat);
         jobs.register(registered);
         KeptBytesEndpoint.register(local);

@@ -40,9 +40,9 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
-import org.pinion.spi.stored.StoredPins;
 
 /** Tells whether a pin is stored, and delays the responses of other routes until it is. Any thread. */
 final class StorageRoutes implements AutoCloseable {
@@ -60,7 +60,7 @@ final class StorageRoutes implements AutoCloseable {
 
     private final Executors executors;
     private final Workers workers;
-    private final Part<StoredPins> stored;
+    private final Part<PinStorage> stored;
     private final Part<PinRequests> requests;
     private final CallerPart<Pinset> pinset;
     private final Map<String, Integer> waitsOfUsers = new ConcurrentHashMap<>();
@@ -68,7 +68,7 @@ final class StorageRoutes implements AutoCloseable {
     StorageRoutes(Parts parts, Executors executors) {
         this.executors = executors;
         workers = executors.workers("api.restapi.waits", THREADS, MAX_QUEUED);
-        stored = parts.of(StoredPins.class);
+        stored = parts.of(PinStorage.class);
         requests = parts.of(PinRequests.class);
         pinset = new CallerPart<>(parts, Pinset.class);
     }

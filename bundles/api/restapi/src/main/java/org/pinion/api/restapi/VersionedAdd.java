@@ -101,6 +101,7 @@ final class VersionedAdd {
             throws IOException {
         PublishProgress result;
         try (Cursor<PublishProgress> reports = adder.add(exchange.caller(), source, params, options, this::added)) {
+            WaitParameters.finishUpload(exchange);
             result = awaitSwitch(reports);
         } catch (ClusterException e) {
             // The trailer of a stream has no status.

@@ -55,7 +55,8 @@ final class WaitParameters {
 
     /** Reads past the last part of an upload that waits. Behind a proxy, the server sends nothing before it has seen the body's end. */
     static void finishUpload(Exchange exchange) throws IOException {
-        if (PinParameters.bool(exchange.request(), "wait", false)) {
+        if (PinParameters.bool(exchange.request(), "wait", false)
+                || PinParameters.bool(exchange.request(), "replace", false)) {
             var unused = exchange.body().readNBytes(MAX_EPILOGUE_BYTES);
         }
     }

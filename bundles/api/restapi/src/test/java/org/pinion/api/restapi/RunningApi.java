@@ -51,7 +51,7 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.state.PinIndexes;
-import org.pinion.spi.stored.StoredPins;
+import org.pinion.spi.stored.PinStorage;
 
 /** The real API on real listeners over a cluster in memory. */
 final class RunningApi implements AutoCloseable {
@@ -87,7 +87,7 @@ final class RunningApi implements AutoCloseable {
         services.put(Pinset.class, cluster);
         services.put(PinsetImport.class, cluster);
         services.put(PinStatuses.class, cluster);
-        services.put(StoredPins.class, copies);
+        services.put(PinStorage.class, copies);
         services.put(Peers.class, cluster);
         services.put(Health.class, cluster);
         services.put(Adder.class, cluster);

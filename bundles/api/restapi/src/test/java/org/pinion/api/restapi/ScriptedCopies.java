@@ -24,12 +24,12 @@ import java.util.concurrent.TimeUnit;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
-import org.pinion.spi.stored.StoredPins;
 
 /** Gives every pin of a {@link MemoryCluster} the status that a test sets. */
-final class ScriptedCopies implements StoredPins {
+final class ScriptedCopies implements PinStorage {
     static final StorageStatus STORED = new StorageStatus(2, 2, List.of(), List.of());
     static final StorageStatus FETCHING = lacking("fetching", false);
     static final StorageStatus FULL = lacking("no space", true);

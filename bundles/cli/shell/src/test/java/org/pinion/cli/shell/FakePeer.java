@@ -50,9 +50,9 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
-import org.pinion.spi.stored.StoredPins;
 
 /** A peer in memory, behind the real commands, client and endpoints. */
 final class FakePeer implements AutoCloseable {
@@ -82,7 +82,7 @@ final class FakePeer implements AutoCloseable {
             case "list" -> list((Cid) arguments[0]);
             default -> throw new IllegalStateException(name);
         });
-        put(StoredPins.class, (name, arguments) -> new StorageWatch() {
+        put(PinStorage.class, (name, arguments) -> new StorageWatch() {
             @Override
             public CompletionStage<StorageStatus> next(Duration maxWait) {
                 return CompletableFuture.completedFuture(

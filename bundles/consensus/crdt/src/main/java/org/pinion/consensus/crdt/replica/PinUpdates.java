@@ -32,7 +32,7 @@ import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
 import org.pinion.spi.state.UnpinHolds;
-import org.pinion.toolkit.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedSharedPins;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,7 +136,7 @@ final class PinUpdates {
                 writer.put(batch, pin);
             }
             if (OwnerMarks.isMarked(pin)) {
-                RemovedPins.clear(batch, cid);
+                RemovedSharedPins.clear(batch, cid);
             }
             changes.add(new PinChange(pin, true));
         }
@@ -164,7 +164,7 @@ final class PinUpdates {
         }
         Optional<Pin> old = pins.get(cid).map(pin -> versions.withHiddenOwners(key, pin));
         writer.remove(batch, cid);
-        old.filter(OwnerMarks::isMarked).ifPresent(pin -> RemovedPins.add(batch, pin, codec));
+        old.filter(OwnerMarks::isMarked).ifPresent(pin -> RemovedSharedPins.add(batch, pin, codec));
         if (mode == Mode.CATCHING_UP) {
             old.ifPresent(pin -> UnpinHolds.defer(batch, pin, codec));
         } else {

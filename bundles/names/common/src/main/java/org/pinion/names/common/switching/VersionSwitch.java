@@ -32,9 +32,9 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
-import org.pinion.spi.stored.StoredPins;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,14 +65,14 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
 
     /** What all switches of one namespace share. */
     public record Services(
-            NameStore store, VersionPins pins, VersionQuota quota, Part<StoredPins> stored, Executors executors) {
+            NameStore store, VersionPins pins, VersionQuota quota, Part<PinStorage> stored, Executors executors) {
         /** Looks the other services up when they are needed. */
         public static Services of(NameStore store, Parts parts, Executors executors) {
             return new Services(
                     store,
                     new VersionPins(store.namespace(), parts),
                     new VersionQuota(store, parts),
-                    parts.of(StoredPins.class),
+                    parts.of(PinStorage.class),
                     executors);
         }
     }

@@ -22,25 +22,25 @@ import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
-import org.pinion.spi.stored.StoredPins;
 
 /** Watches the copies of one follow's attempts between its steps, because a new watch disregards earlier failures. Thread-safe. */
 final class AttemptWatches implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final Part<StoredPins> stored;
+    private final Part<PinStorage> stored;
     private final Map<Cid, StorageWatch> watches = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
-    AttemptWatches(Part<StoredPins> stored) {
+    AttemptWatches(Part<PinStorage> stored) {
         this.stored = stored;
     }
 
     /** The copies of a pin now. For one caller at a time; blocks until the holders have been asked once. */
     StorageStatus copiesOf(Cid cid) {
-        StoredPins pins = stored.get();
+        PinStorage pins = stored.get();
         try {
             return Waits.await(
                     watches.computeIfAbsent(cid, pins::watch).next(Duration.ZERO),

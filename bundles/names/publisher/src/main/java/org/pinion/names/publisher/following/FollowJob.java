@@ -54,8 +54,8 @@ import org.pinion.spi.names.ResolveOptions;
 import org.pinion.spi.names.ResolvedName;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
-import org.pinion.spi.stored.StoredPins;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -82,7 +82,7 @@ public final class FollowJob implements AutoCloseable {
     private final PeerId self;
     private final NameStore store;
     private final VersionPins pins;
-    private final Part<StoredPins> stored;
+    private final Part<PinStorage> stored;
     private final Executors executors;
     private final EventLog events;
     private final Part<NameResolver> resolver;
@@ -125,7 +125,7 @@ public final class FollowJob implements AutoCloseable {
         pins = new VersionPins(store.namespace(), parts);
         this.executors = executors;
         this.events = events;
-        stored = parts.of(StoredPins.class);
+        stored = parts.of(PinStorage.class);
         resolver = parts.of(NameResolver.class);
         node = parts.of(IpfsSwarm.class);
         workers = executors.workers("names.following", THREADS, MAX_QUEUED);

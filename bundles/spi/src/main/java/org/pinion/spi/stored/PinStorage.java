@@ -23,7 +23,7 @@ import org.pinion.ipld.multiformats.Cid;
  * completions must not block.
  */
 @ProviderType
-public interface StoredPins {
+public interface PinStorage {
     /**
      * Follows the copies of a pin until the watch is closed. A CID that is not in the pin set has no copies, and has failed once
      * it is removed or has not arrived for 90 seconds. Sharded content has the status of its first part that is not stored.

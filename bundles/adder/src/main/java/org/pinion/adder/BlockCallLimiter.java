@@ -29,7 +29,7 @@ import org.pinion.spi.rpc.RpcClient;
  * a response, so the limits leave some for tickets, leases and statuses. Batches have slots of their own, because a stream lasts as
  * long as its client likes. Thread-safe.
  */
-final class BlockCalls implements AutoCloseable {
+final class BlockCallLimiter implements AutoCloseable {
     private static final int MAX_STREAMS_PER_PEER = 16;
     private static final int MAX_BATCHES_PER_PEER = 12;
     private static final int MAX_STREAMS = 128;
@@ -46,7 +46,7 @@ final class BlockCalls implements AutoCloseable {
 
     private record PeerSlots(Semaphore streams, Semaphore batches) {}
 
-    BlockCalls(Part<RpcClient> rpc, Executors executors) {
+    BlockCallLimiter(Part<RpcClient> rpc, Executors executors) {
         this.rpc = rpc;
         callers = executors.workers("adder.calls", MAX_CALLS, 0);
     }

@@ -21,15 +21,15 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
-import org.pinion.spi.stored.StoredPins;
 import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
-/** Implements {@link StoredPins}. A peer at which nobody has waited has neither a thread nor a listener for it. Any thread. */
-public final class StoredPinsService implements StoredPins {
+/** Implements {@link PinStorage}. A peer at which nobody has waited has neither a thread nor a listener for it. Any thread. */
+public final class PinStorageService implements PinStorage {
     private static final Duration MAX_STEP = Duration.ofHours(1);
 
     private final Executors executors;
@@ -38,7 +38,7 @@ public final class StoredPinsService implements StoredPins {
     private final Dormant<CopySubscriptions> subscriptions;
 
     /** The service ends with the peer's parts. */
-    public StoredPinsService(LocalPeer peer) {
+    public PinStorageService(LocalPeer peer) {
         executors = peer.executors();
         queries = new Queries(peer.parts());
         watcher = new Dormant<>(() -> new StorageWatcher(peer, queries));
@@ -53,7 +53,7 @@ public final class StoredPinsService implements StoredPins {
             watcher.ifBuilt().ifPresent(watches -> watches.changedAt(holder, request.cids()));
             return Query.EMPTY;
         });
-        services.add(StoredPins.class, this);
+        services.add(PinStorage.class, this);
     }
 
     @Override

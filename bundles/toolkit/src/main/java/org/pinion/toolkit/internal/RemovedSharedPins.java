@@ -34,13 +34,13 @@ import org.pinion.spi.state.PinCodec;
  * META  "owners/removed/" CID bytes    the removed pin as protobuf, marked with the owners of all its versions
  * </pre>
  */
-public final class RemovedPins {
+public final class RemovedSharedPins {
     private static final byte[] PREFIX = "owners/removed/".getBytes(StandardCharsets.US_ASCII);
 
     /** The first key after those with the prefix. */
     private static final byte[] END = "owners/removed0".getBytes(StandardCharsets.US_ASCII);
 
-    private RemovedPins() {}
+    private RemovedSharedPins() {}
 
     /** Stages the row of a pin as it was before its removal. */
     public static void add(WriteBatch batch, Pin pin, PinCodec codec) {

@@ -24,13 +24,13 @@ import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.toolkit.job.DormantListener;
 
 /** Reports the CIDs whose pin or local status has changed. It is on the path of a pin only while it is switched on. Thread-safe. */
-final class PinChanges implements PinsetListener, StatusListener {
+final class WatchedPinListener implements PinsetListener, StatusListener {
     private final Consumer<Cid> changed;
     private final DormantListener<PinsetListener> pinset;
     private final DormantListener<StatusListener> statuses;
 
     /** Neither callback may block. */
-    PinChanges(Parts parts, BooleanSupplier inUse, Consumer<Cid> changed) {
+    WatchedPinListener(Parts parts, BooleanSupplier inUse, Consumer<Cid> changed) {
         this.changed = changed;
         pinset = new DormantListener<>(parts, PinsetListener.class, this, inUse);
         statuses = new DormantListener<>(parts, StatusListener.class, this, inUse);
