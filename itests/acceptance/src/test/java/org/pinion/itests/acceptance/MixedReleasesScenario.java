@@ -27,7 +27,6 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
-import org.shredzone.acme4j.toolbox.JSON;
 
 /** A peer of the last release beside one of this release: they answer each other's queries, and the shared jobs get done. */
 final class MixedReleasesScenario {
