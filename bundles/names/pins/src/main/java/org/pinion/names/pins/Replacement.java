@@ -234,7 +234,7 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
             // The number is read again, because this peer may have lacked the history when the run began.
             int keep = keep(history());
             List<Cid> earlier = present().stream().map(Pin::cid).distinct().toList();
-            takeover.run(keep);
+            takeOver(keep);
             VersionHistory history = history();
             long sequence = history.nextSequence(module.now(), module.self());
             NameVersion version = attempt.succeeded(sequence, origin.orElse(sequence), module.now())
@@ -246,6 +246,16 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
             released = earlier.stream().filter(cid -> !kept.contains(cid)).toList();
             return version;
         });
+    }
+
+    /** A failure here comes before the version is written, so the attempt can be given up. */
+    private void takeOver(int keep) {
+        try {
+            takeover.run(keep);
+        } catch (ClusterException e) {
+            throw new HttpStatusException(
+                    e.httpStatus(), "its earlier pins could not be taken over: " + e.getMessage());
+        }
     }
 
     @Override

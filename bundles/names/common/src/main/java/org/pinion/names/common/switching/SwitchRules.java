@@ -38,7 +38,7 @@ public interface SwitchRules {
     /**
      * Writes the version, which switches the name.
      *
-     * @throws HttpStatusException only before anything is written, to give the attempt up
+     * @throws HttpStatusException only before the version is written, to give the attempt up
      */
     NameVersion commit(PublishAttempt attempt);
 }

@@ -52,6 +52,8 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofMinutes(1);
 
+    private static final int MAX_FAILURE_CHARS = 1000;
+
     private final Services services;
     private final Executors executors;
     private final Request request;
@@ -195,7 +197,10 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
         PublishAttempt attempt = request.attempt;
         try {
             services.store.put(
-                    request.name, attempt.failed(reason, executors.clock().instant()));
+                    request.name,
+                    attempt.failed(
+                            reason.substring(0, Math.min(reason.length(), MAX_FAILURE_CHARS)),
+                            executors.clock().instant()));
         } catch (ClusterException e) {
             LOG.warn(
                     "the pin {} of a failed change of {} stays until {}: {}",
