@@ -54,7 +54,7 @@ final class Statuses implements Cursor<GlobalPinInfo> {
                 Pin pin = pins.next();
                 ended = pin == null;
                 if (pin != null) {
-                    asked.add(ask.apply(pin.cid()));
+                    asked.add(askAs(pin));
                 }
             }
             CompletableFuture<GlobalPinInfo> first = asked.poll();
@@ -90,5 +90,18 @@ final class Statuses implements Cursor<GlobalPinInfo> {
     @Override
     public void close() {
         pins.close();
+    }
+
+    /** A pin with several names keeps the one by which it was found. */
+    private CompletableFuture<GlobalPinInfo> askAs(Pin pin) {
+        return ask.apply(pin.cid())
+                .thenApply(info -> new GlobalPinInfo(
+                        info.cid(),
+                        pin.options().name(),
+                        info.allocations(),
+                        info.origins(),
+                        info.created(),
+                        info.metadata(),
+                        info.peers()));
     }
 }
