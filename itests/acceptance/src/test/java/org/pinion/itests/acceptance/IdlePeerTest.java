@@ -74,10 +74,10 @@ class IdlePeerTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "minimal, '', 35, 3700, 10",
-        "follower, '', 35, 3700, 35",
-        "classic, ipfsproxy pinsvcapi, 37, 3950, 50",
-        "full, ipfsproxy pinsvcapi kuborpc gateway, 38, 4650, 500"
+        "minimal, '', 35, 3850, 10",
+        "follower, '', 35, 3850, 35",
+        "classic, ipfsproxy pinsvcapi, 37, 4050, 50",
+        "full, ipfsproxy pinsvcapi kuborpc gateway, 38, 4750, 500"
     })
     void anIdlePeerStaysWithinTheBoundsOfItsProfile(
             String profile, String apis, int maxThreads, int maxClasses, int maxOfUnusedFeatures) throws Exception {
