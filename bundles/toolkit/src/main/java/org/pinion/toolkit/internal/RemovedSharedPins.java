@@ -61,7 +61,7 @@ public final class RemovedSharedPins {
     public static Cursor<Pin> list(Datastore store, PinCodec codec, @Nullable Cid after) {
         return store.scan(Space.META, after == null ? PREFIX : key(after), END)
                 .map(row -> codec.decode(row.value()))
-                .filter(pin -> !pin.cid().equals(after));
+                .filter(pin -> after == null || !pin.cid().equals(after));
     }
 
     private static byte[] key(Cid cid) {

@@ -65,8 +65,10 @@ final class Takeover {
     /** The content for which the user is no longer charged after a switch to {@code next}, which is itself charged anew. */
     List<Cid> releasedBy(@Nullable Cid next, int keep) {
         List<Cid> all = pins.stream().map(Pin::cid).toList();
-        List<Cid> staying =
-                all.stream().filter(cid -> !cid.equals(next)).limit(keep - 1L).toList();
+        List<Cid> staying = all.stream()
+                .filter(cid -> next == null || !cid.equals(next))
+                .limit(keep - 1L)
+                .toList();
         return all.stream().filter(cid -> !staying.contains(cid)).toList();
     }
 
