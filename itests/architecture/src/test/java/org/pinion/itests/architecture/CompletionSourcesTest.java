@@ -43,6 +43,8 @@ class CompletionSourcesTest {
             "usage by <key>",
             "users add <name>",
             "users invite <name>",
+            "versions rm <version>",
+            "versions rollback <version>",
             "webhooks create <name>",
             "webhooks create <url>");
 

@@ -61,9 +61,9 @@ final class VersionEndpoints implements EndpointProvider {
     /** Each switch blocks a thread of the API while it waits. */
     private static final int MAX_SWITCHES = 32;
 
-    private static final Parameter NAME = Parameter.query("name", ApiSchema.STRING, "The name of the pin");
-    private static final Parameter USER =
-            Parameter.query("user", ApiSchema.STRING, "Whose name it is, if not your own");
+    private static final Parameter NAME =
+            Parameter.query("name", ApiSchema.STRING.with("format", "pin-name"), "The name of the pin");
+    private static final Parameter USER = Parameter.query("user", ApiSchema.USER, "Whose name it is, if not your own");
     private static final Parameter OPERATOR =
             Parameter.query("operator", ApiSchema.BOOLEAN, "The name is the operator's, and no user's");
     private static final Parameter WAIT = Parameter.query(
