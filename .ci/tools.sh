@@ -35,6 +35,9 @@ fetch_debian_packages() {
             DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends chromium chromium-driver iproute2 >/dev/null ||
                 warn "chromium and iproute2 cannot be installed"
         fi
+        # SocketsTest records the system calls.
+        command -v strace >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends strace >/dev/null ||
+            warn "strace cannot be installed"
         # The other shells for which ipfs-cluster-ctl has completions.
         { command -v zsh && command -v fish; } >/dev/null ||
             DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends zsh fish >/dev/null ||

@@ -81,10 +81,10 @@ make_peers() {
             exit 1
         }
         json=$dir/peer$i/service.json
-        # Ports of its own, and the short intervals of a local network.
+        # Ports of its own on loopback, and the short intervals of a local network.
         sed -i.init \
             -e 's#/tcp/9094"#/tcp/@0"#; s#/tcp/9095"#/tcp/@4"#; s#/tcp/9097"#/tcp/@5"#; s#/tcp/4001"#/tcp/@2"#; s#/udp/4001/#/udp/@2/#; s#/tcp/5001"#/tcp/@3"#' \
-            -e 's#/ip4/0.0.0.0/\([a-z]*\)/9096#/ip4/127.0.0.1/\1/@1#; s#/ip6/::/tcp/9096#/ip6/::1/tcp/@1#' \
+            -e 's#/9096#/@1#; s#/ip4/0.0.0.0/#/ip4/127.0.0.1/#; s#/ip6/::/#/ip6/::1/#' \
             -e "s#/@0#/$p#; s#/@1#/$((p + 1))#; s#/@2#/$((p + 2))#; s#/@3#/$((p + 3))#; s#/@4#/$((p + 4))#; s#/@5#/$((p + 5))#" \
             -e "s#/tcp/8080\"#/tcp/$((port + 18 + i))\"#" \
             -e 's#"change_settings": "users"#"change_settings": "anyone"#' \

@@ -157,6 +157,8 @@ elif [ "$archive" -nt "$home/lib/programs/stamp" ]; then
 elif mkdir "$cache/$base.lock" 2>/dev/null; then
     (
         trap 'rm -rf "$cache/$base.lock"' EXIT
+        # With the user's variables, the training's peer would use the real peer's secret, identity, disks and log.
+        unset "${!CLUSTER_@}" "${!GOLOG_@}" "${!OTEL_@}" NOTIFY_SOCKET
         for kind in "${program_training[@]}"; do
             [ -d "$cache/$base.lock" ] || exit
             PINION_TRAINING=$cache/$base.lock/$base-$kind.jsa PINION_TRAINING_DIR=$cache/$base.lock/dir \

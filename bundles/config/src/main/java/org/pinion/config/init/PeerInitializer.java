@@ -388,7 +388,9 @@ public final class PeerInitializer {
         try (FreePortFinder ports = new FreePortFinder()) {
             for (Map.Entry<String, SettingValues> section : sections.entrySet()) {
                 for (SettingKey key : schema.get(section.getKey()).keys()) {
-                    if (key.listener()) {
+                    // A variable replaces the address afterwards, so no socket is opened on it.
+                    String variable = key.variable(schema.get(section.getKey()).variablePrefix());
+                    if (key.listener() && !options.environment().containsKey(variable)) {
                         List<String> free = new ArrayList<>();
                         for (String address : section.getValue().texts(key.path())) {
                             free.add(ports.replace(address));

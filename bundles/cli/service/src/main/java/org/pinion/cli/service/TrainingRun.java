@@ -25,6 +25,14 @@ public final class TrainingRun {
     private static final String PIN = "{\"cid\":\"bafkqaalb\",\"type\":\"pin\",\"max_depth\":-1,"
             + "\"replication_factor_min\":-1,\"replication_factor_max\":-1}\n";
 
+    /** Nobody has asked for this peer, so other machines must neither hear nor reach it. */
+    private static final Map<String, String> LOOPBACK_ONLY = Map.of(
+            "CLUSTER_LISTENMULTIADDRESS", "/ip4/127.0.0.1/tcp/0",
+            "CLUSTER_EMBEDDED_LISTENMULTIADDRESSES", "/ip4/127.0.0.1/tcp/0,/ip4/127.0.0.1/udp/0/quic-v1",
+            "CLUSTER_EMBEDDED_ROUTING", "none",
+            "CLUSTER_MDNSINTERVAL", "0s",
+            "CLUSTER_PORTMAPPING", "false");
+
     private TrainingRun() {}
 
     /**
@@ -35,9 +43,7 @@ public final class TrainingRun {
     public static void main(String[] arguments) throws IOException {
         String folder = arguments[0];
         Training.begin(Path.of(folder));
-        // nobody outside of this machine is asked
-        Map<String, String> environment = Map.of("CLUSTER_EMBEDDED_ROUTING", "none", "CLUSTER_PORTMAPPING", "false");
-        Surroundings surroundings = new Surroundings(System.in, System.out, System.err, environment);
+        Surroundings surroundings = new Surroundings(System.in, System.out, System.err, LOOPBACK_ONLY);
         if (!Files.exists(Path.of(folder, "service.json"))) {
             Main.run(surroundings, "--config", folder, "init", "--ipfs", "embedded", "--randomports");
         }
