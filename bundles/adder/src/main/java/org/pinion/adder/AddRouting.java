@@ -19,11 +19,22 @@ import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.MembershipSnapshot;
 
 /** Decides from the membership which of the allocated peers an add sends its blocks to. Pure. */
 final class AddRouting {
     private AddRouting() {}
+
+    /** Throws {@code FORBIDDEN} if this peer is less private than its cluster, because it would publish what it is given. */
+    static void checkAccepting(MemberState self) {
+        if (self.isInCluster() && !self.mayHoldContent()) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    "nothing was added: " + self.name() + " " + self.contentRefusal()
+                            + "; add at another member, and see \"health cluster\"");
+        }
+    }
 
     /** The add stores its blocks at this peer alone. */
     static Ports.Route local(MembershipSnapshot members, PeerId self, List<PeerId> allocations) {

@@ -184,6 +184,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
             AddSource source, AddParams params, AddOutput output, AddTarget target, Function<Cid, PinType> known)
             throws IOException {
         check(params);
+        AddRouting.checkAccepting(members.get().snapshot().of(self));
         Map<Cid, Long> rootSizes = new HashMap<>();
         AtomicBoolean direct = new AtomicBoolean();
         PinOptions options =

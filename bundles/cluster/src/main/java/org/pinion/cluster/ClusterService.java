@@ -38,6 +38,7 @@ import org.pinion.cluster.membership.MembershipModule;
 import org.pinion.cluster.overview.OverviewEndpoint;
 import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.cluster.privacy.PrivacyService;
 import org.pinion.cluster.status.StatusService;
 import org.pinion.cluster.stored.PinStorageService;
 import org.pinion.spi.cluster.PinStatuses;
@@ -120,6 +121,7 @@ public final class ClusterService {
         health = new HealthModule(context, peer, heartbeat, this::peerReady);
 
         services = new Registrations(context);
+        new PrivacyService(peer).register(services);
         joining.register(services);
         placement.register(services);
         membership.register(services, health::wasOperational);

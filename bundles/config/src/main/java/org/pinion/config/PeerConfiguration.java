@@ -48,6 +48,7 @@ import org.pinion.config.live.FrameworkComponentWatch;
 import org.pinion.config.live.RunningConfig;
 import org.pinion.config.live.RunningFeatures;
 import org.pinion.config.live.RunningPolicy;
+import org.pinion.config.live.RunningPrivacy;
 import org.pinion.config.live.SectionPublisher;
 import org.pinion.config.live.ServiceFileDisks;
 import org.pinion.config.live.ServiceFileSecrets;
@@ -77,6 +78,7 @@ import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.internal.LocalPrivacy;
 
 /**
  * Reads the peer's files at start, offers {@link PeerFolder}, {@link Secrets}, {@link ClusterConfig} and {@link LiveConfig},
@@ -145,6 +147,7 @@ public final class PeerConfiguration {
         registrations.add(context.registerService(PeerFolder.class, root, null));
         registrations.add(context.registerService(Secrets.class, secrets, null));
         registrations.add(context.registerService(PolicySettings.class, new RunningPolicy(started, targets), null));
+        registrations.add(context.registerService(LocalPrivacy.class, new RunningPrivacy(started), null));
         started.start();
         if (managesFeatures) {
             registrations.add(context.registerService(FeatureSettings.class, new RunningFeatures(started), null));

@@ -115,7 +115,8 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
                 selection.listeners(),
                 isFine ? store : Optional.empty(),
                 selection.needed(),
-                selection.features().installed());
+                selection.features().installed(),
+                loaded.marks().ofContent());
     }
 
     @Override

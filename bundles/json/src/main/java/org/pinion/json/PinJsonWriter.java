@@ -37,12 +37,16 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.FetchProgress;
 import org.pinion.spi.capacity.PinSize;
 import org.pinion.spi.capacity.Sized;
+import org.pinion.spi.privacy.Privacy;
 
 /**
  * Writes pins and their statuses with the keys, the order and the empty values of IPFS Cluster. A writer caches the text
  * of peer IDs and times, so use one for a whole list. Not thread-safe.
  */
 public final class PinJsonWriter {
+    /** The key of the {@link Privacy#text} in a line of an export. */
+    public static final String PRIVACY = "privacy";
+
     // Lists have millions of rows, so the keys are encoded once.
     private static final SerializedString REPLICATION_FACTOR_MIN = new SerializedString("replication_factor_min");
     private static final SerializedString REPLICATION_FACTOR_MAX = new SerializedString("replication_factor_max");
@@ -93,6 +97,16 @@ public final class PinJsonWriter {
     public void pin(JsonGenerator out, Pin pin, PinForm form) throws IOException {
         out.writeStartObject();
         pinFields(out, pin, form);
+        out.writeEndObject();
+    }
+
+    /** Writes a line of an export. Unless the content is public, it has the field {@value #PRIVACY}, which IPFS Cluster ignores. */
+    public void exportedPin(JsonGenerator out, Pin pin, PinForm form, Privacy privacy) throws IOException {
+        out.writeStartObject();
+        pinFields(out, pin, form);
+        if (!privacy.equals(Privacy.PUBLIC)) {
+            out.writeStringField(PRIVACY, privacy.text());
+        }
         out.writeEndObject();
     }
 

@@ -71,6 +71,13 @@ final class PolicyConfirmation {
             }
         }
         sync.catchUp();
+        // The release of the privacy marks follows the row.
+        while (request.names.contains(ClusterPolicy.PRIVATE_ROW)
+                && sync.deviations().containsKey(ClusterPolicy.PRIVATE_ROW)
+                && ++polls <= MAX_POLLS
+                && Waits.pause(POLL, new CompletableFuture<>())) {
+            sync.catchUp();
+        }
         return request.names.stream()
                 .sorted()
                 .map(sync.deviations()::get)
@@ -102,6 +109,11 @@ final class PolicyConfirmation {
             }
         }
         int applied = members.size() - warnings.size();
+        if (change.entries().containsKey(ClusterPolicy.PRIVATE_ROW)
+                && !change.rows().containsKey(ClusterPolicy.PRIVATE_ROW)) {
+            warnings.add(
+                    "a private cluster stays private; only \"config set cluster.private false\" publishes its content");
+        }
         if (change.entries().containsKey(ClusterPolicy.OIDC_ROW)) {
             warnings.add(
                     "the APIs require authentication, also after access.oidc is unset; if you are locked out, create a token in \"ipfs-cluster-service shell\"");

@@ -36,9 +36,17 @@ import org.pinion.toolkit.table.TablePolicy;
  */
 record PolicyRow(String section, Map<String, String> values, Map<String, String> sealed) {
     static final PolicyRow UNREADABLE = new PolicyRow("", Map.of(), Map.of());
-    /** It uses the reserve, because a shorter retention frees space. */
-    static final Table<PolicyRow> TABLE = Table.of(ClusterPolicy.TABLE, RowCodec.json(PolicyRow.class))
+    /** The row that {@code config set cluster.private false} writes. */
+    static final PolicyRow PUBLIC = new PolicyRow("cluster", Map.of("private", "false"), Map.of());
+
+    private static final RowCodec<PolicyRow> CODEC = RowCodec.json(PolicyRow.class);
+
+    /** It uses the reserve, because a shorter retention frees space. Members of release 0.2.0 would follow a restored {@link #PUBLIC}. */
+    static final Table<PolicyRow> TABLE = Table.of(ClusterPolicy.TABLE, CODEC)
             .withPolicy(new TablePolicy(TablePolicy.Restore.REPLACE, true))
+            .withPolicyForValue(
+                    new String(CODEC.encode(PUBLIC), StandardCharsets.UTF_8),
+                    new TablePolicy(TablePolicy.Restore.SKIP, true))
             .holdingSealedValues()
             .unreadableAs(key -> UNREADABLE);
 

@@ -40,6 +40,7 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 import org.pinion.toolkit.internal.Keyring;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
@@ -59,6 +60,7 @@ final class PolicySync implements ClusterPolicy, ProblemSource, SealedValues {
     private final Part<PolicySettings> settings;
     private final Part<Sealer> sealer;
     private final Part<Health> ready;
+    private final Part<ClusterPrivacy> privacy;
 
     private final Lane lane;
     private final Job job;
@@ -73,6 +75,7 @@ final class PolicySync implements ClusterPolicy, ProblemSource, SealedValues {
         this.table = table;
         settings = parts.of(PolicySettings.class);
         sealer = parts.of(Sealer.class);
+        privacy = parts.of(ClusterPrivacy.class);
         ready = parts.of(Health.class, "(pinion.ready=true)");
 
         problem = new LastingProblem(NOT_APPLIED, Duration.ZERO, executors);
@@ -173,6 +176,11 @@ final class PolicySync implements ClusterPolicy, ProblemSource, SealedValues {
         Map<String, PolicyRow> rows = rows();
 
         Map<String, PolicyEntry> current = settings.get().entries();
+        boolean decidesPrivacy = rows.containsKey(PRIVATE_ROW);
+        if (decidesPrivacy) {
+            // With the writer's mark this peer makes none of its own, which a quick release would miss.
+            privacy.get().catchUp();
+        }
         Map<String, PolicyEntry> wanted = removals(current, rows.keySet());
         Map<String, String> failed = new TreeMap<>();
 
@@ -206,6 +214,9 @@ final class PolicySync implements ClusterPolicy, ProblemSource, SealedValues {
                 failed.put(name, String.valueOf(e.getMessage()).replace("\n", "; "));
             }
         });
+        if (decidesPrivacy) {
+            privacy.get().catchUp();
+        }
         seen.retainAll(settings.get().entries().keySet());
         failures = failed;
         return failed.isEmpty() ? Next.IDLE : Next.after(RETRY);

@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Sealer;
+import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.config.PolicyEntry;
 import org.pinion.spi.config.PolicySettings;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 import org.pinion.toolkit.table.TableRows;
 
 /** Changes the policy. This peer applies a change before it is stored, so what its components refuse never reaches the others. Any thread. */
@@ -34,6 +36,7 @@ final class PolicyWriter {
     private final PolicySync sync;
     private final Part<PolicySettings> settings;
     private final Part<Sealer> sealer;
+    private final Part<ClusterPrivacy> privacy;
 
     /**
      * A stored change.
@@ -49,6 +52,7 @@ final class PolicyWriter {
         this.sync = sync;
         settings = parts.of(PolicySettings.class);
         sealer = parts.of(Sealer.class);
+        privacy = parts.of(ClusterPrivacy.class);
     }
 
     /** Sets a key, or unsets it if the value is null, and blocks until the change is durable. */
@@ -60,7 +64,15 @@ final class PolicyWriter {
             Written change = plan(key, value);
             try {
                 change.entries.forEach((name, entry) -> tryOut(name, entry, key));
+                PolicyRow decision = change.rows.get(ClusterPolicy.PRIVATE_ROW);
+                if (decision != null && !decision.equals(PolicyRow.PUBLIC)) {
+                    privacy.get().protect();
+                }
                 store(change);
+                // The release comes last, so that a failure leaves the cluster private.
+                if (PolicyRow.PUBLIC.equals(decision)) {
+                    privacy.get().release().ifPresent(change.lines::add);
+                }
             } finally {
                 sync.follow();
             }

@@ -24,11 +24,13 @@ import java.io.InputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.json.PinJsonReader;
+import org.pinion.json.PinJsonWriter;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinType;
+import org.pinion.spi.privacy.Privacy;
 
 /** Reads an exported pin set, one JSON object after another, and names the line of an invalid pin. */
 final class ExportReader implements AutoCloseable {
@@ -37,6 +39,7 @@ final class ExportReader implements AutoCloseable {
     private final JsonParser json;
     private final int firstLine;
     private final PinJsonReader pins = new PinJsonReader(PinType.BAD, 0, time -> {});
+    private Privacy privacy = Privacy.PUBLIC;
 
     /** Leaves {@code in} open when closed. */
     ExportReader(InputStream in) throws IOException {
@@ -66,7 +69,7 @@ final class ExportReader implements AutoCloseable {
             if (token == null) {
                 return null;
             }
-            return asStored(pins.read(json, (key, in, options) -> key.equals("user_allocations")));
+            return asStored(pins.read(json, (key, in, options) -> readOwnField(key, in)));
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
             throw bad(at == null ? json.currentTokenLocation() : at, e.getOriginalMessage(), e);
@@ -75,6 +78,19 @@ final class ExportReader implements AutoCloseable {
         } catch (EOFException | ZipException e) {
             throw bad(json.currentLocation(), "what follows cannot be unpacked: " + e.getMessage(), e);
         }
+    }
+
+    private boolean readOwnField(String key, JsonParser in) throws IOException {
+        if (key.equals(PinJsonWriter.PRIVACY)) {
+            privacy = privacy.and(Privacy.parse(in.getText()));
+            return true;
+        }
+        return key.equals("user_allocations");
+    }
+
+    /** The strictest privacy of the lines so far. */
+    Privacy privacy() {
+        return privacy;
     }
 
     private ClusterException bad(JsonLocation at, String reason, Exception cause) {

@@ -21,20 +21,23 @@ import org.pinion.json.GoJson;
 import org.pinion.json.PinForm;
 import org.pinion.json.PinJsonWriter;
 import org.pinion.spi.Pin;
+import org.pinion.spi.privacy.Privacy;
 
 /** Writes an exported pin set: one JSON object a line, with times in a given zone. */
 final class ExportWriter implements AutoCloseable {
     private final JsonGenerator json;
     private final PinJsonWriter pins;
+    private final Privacy privacy;
 
     /** Leaves {@code out} open when closed. */
-    ExportWriter(OutputStream out, ZoneId zone) throws IOException {
+    ExportWriter(OutputStream out, ZoneId zone, Privacy privacy) throws IOException {
+        this.privacy = privacy;
         json = GoJson.compact(out);
         pins = new PinJsonWriter(zone.getRules()::getOffset, false);
     }
 
     void write(Pin pin) throws IOException {
-        pins.pin(json, pin, PinForm.EXPORTED);
+        pins.exportedPin(json, pin, PinForm.EXPORTED, privacy);
         json.writeRaw('\n');
     }
 

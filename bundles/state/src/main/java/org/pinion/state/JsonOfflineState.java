@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Consumer;
 import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.consensus.OfflineConsensus;
 import org.pinion.spi.datastore.Datastore;
@@ -33,6 +34,7 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.OfflineState;
 import org.pinion.spi.state.PinCodec;
 
@@ -61,9 +63,14 @@ public final class JsonOfflineState implements OfflineState {
 
     @Override
     public long exportTo(Datastore store, OutputStream out) throws IOException {
+        return exportTo(store, out, Privacy.PUBLIC);
+    }
+
+    @Override
+    public long exportTo(Datastore store, OutputStream out, Privacy privacy) throws IOException {
         StoredPins pins = StoredPins.openForExport(store, codec);
         try (Cursor<Row> rows = pins.rows(null)) {
-            return new PinExport(pins, zone).write(rows, out);
+            return new PinExport(pins, zone, privacy).write(rows, out);
         }
     }
 
@@ -74,8 +81,13 @@ public final class JsonOfflineState implements OfflineState {
 
     @Override
     public long importFrom(Datastore store, InputStream in, Runnable beforeReplacing) throws IOException {
+        return importChecked(store, in, privacy -> beforeReplacing.run());
+    }
+
+    @Override
+    public long importChecked(Datastore store, InputStream in, Consumer<Privacy> beforeReplacing) throws IOException {
         try (SpooledPins pins = JsonPinText.spool(in, false, ForkJoinPool.commonPool())) {
-            beforeReplacing.run();
+            beforeReplacing.accept(pins.privacy());
             replace(store, pins);
             return pins.size();
         }

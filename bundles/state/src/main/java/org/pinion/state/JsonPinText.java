@@ -29,6 +29,7 @@ import org.osgi.service.component.annotations.Component;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinText;
 
@@ -46,8 +47,13 @@ public final class JsonPinText implements PinText {
 
     @Override
     public String line(Pin pin) {
+        return line(pin, Privacy.PUBLIC);
+    }
+
+    @Override
+    public String line(Pin pin, Privacy privacy) {
         ByteArrayOutputStream line = new ByteArrayOutputStream(512);
-        try (ExportWriter json = new ExportWriter(line, zone)) {
+        try (ExportWriter json = new ExportWriter(line, zone, privacy)) {
             json.write(pin);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -69,10 +75,10 @@ public final class JsonPinText implements PinText {
         InputStream plain = unpacked(text);
         if (partial) {
             PinLines lines = new PinLines(plain);
-            return SpooledPins.of(lines::next, lines, writer);
+            return SpooledPins.of(lines::next, lines::privacy, lines, writer);
         }
         try (ExportReader json = new ExportReader(plain)) {
-            return SpooledPins.of(json::next, null, writer);
+            return SpooledPins.of(json::next, json::privacy, null, writer);
         }
     }
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 
 /**
  * Writes stored pins as lines of JSON, in their order. The thread that reads the rows hands them on in parts, and does a
@@ -39,9 +40,11 @@ final class PinExport {
 
     private final StoredPins pins;
     private final ZoneId zone;
+    private final Privacy privacy;
     private final int partsAhead = Runtime.getRuntime().availableProcessors();
 
-    PinExport(StoredPins pins, ZoneId zone) {
+    PinExport(StoredPins pins, ZoneId zone, Privacy privacy) {
+        this.privacy = privacy;
         this.pins = pins;
         this.zone = zone;
     }
@@ -82,7 +85,7 @@ final class PinExport {
     private Part part(List<Row> rows) {
         ByteArrayOutputStream lines = new ByteArrayOutputStream(rows.size() * BYTES_PER_PIN);
         int count = 0;
-        try (ExportWriter json = new ExportWriter(lines, zone)) {
+        try (ExportWriter json = new ExportWriter(lines, zone, privacy)) {
             for (Row row : rows) {
                 @Nullable Pin pin = pins.decode(row);
                 if (pin != null) {

@@ -29,6 +29,7 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
+import org.pinion.spi.privacy.Privacy;
 
 /** Reads the pins of a text that has one a line, and leaves out lines that are none. */
 final class PinLines {
@@ -42,6 +43,7 @@ final class PinLines {
 
     private final List<String> reasons = new ArrayList<>();
     private long leftOut;
+    private Privacy privacy = Privacy.PUBLIC;
     private int number;
 
     PinLines(InputStream in) throws IOException {
@@ -94,6 +96,7 @@ final class PinLines {
         }
         try (ExportReader json = new ExportReader(new ByteArrayInputStream(line), number)) {
             Pin pin = json.next();
+            privacy = privacy.and(json.privacy());
             return pin == null || json.next() == null ? pin : leaveOut("line " + number + " holds more than one pin");
         } catch (ClusterException e) {
             return leaveOut(e.getMessage());
@@ -132,6 +135,11 @@ final class PinLines {
             leaveOut("line " + (number + 1) + " and what follows cannot be unpacked: " + e.getMessage());
             return -1;
         }
+    }
+
+    /** The strictest privacy of the lines so far. */
+    Privacy privacy() {
+        return privacy;
     }
 
     long leftOut() {

@@ -25,10 +25,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinFile;
 
@@ -42,6 +44,7 @@ final class SpooledPins implements PinFile {
     private final Path file;
     private final long size;
     private final boolean different;
+    private final Privacy privacy;
     private final @Nullable PinLines lines;
 
     /** Gives pins one by one; null at the end. */
@@ -50,7 +53,8 @@ final class SpooledPins implements PinFile {
         Pin next() throws IOException;
     }
 
-    private SpooledPins(Path file, Written written, @Nullable PinLines lines) {
+    private SpooledPins(Path file, Written written, Privacy privacy, @Nullable PinLines lines) {
+        this.privacy = privacy;
         this.file = file;
         size = written.count;
         different = written.areDifferent();
@@ -60,13 +64,15 @@ final class SpooledPins implements PinFile {
     /**
      * Reads all pins of a source.
      *
+     * @param privacy is asked after the last pin
      * @param lines knows what was left out; null = nothing can be
      * @param writer encodes some while the next are read
      */
-    static SpooledPins of(Source pins, @Nullable PinLines lines, Executor writer) throws IOException {
+    static SpooledPins of(Source pins, Supplier<Privacy> privacy, @Nullable PinLines lines, Executor writer)
+            throws IOException {
         Path file = Files.createTempFile("pinion-import", ".pins");
         try {
-            return new SpooledPins(file, write(pins, file, writer), lines);
+            return new SpooledPins(file, write(pins, file, writer), privacy.get(), lines);
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(file);
             throw e;
@@ -192,6 +198,11 @@ final class SpooledPins implements PinFile {
                 }
             }
         };
+    }
+
+    @Override
+    public Privacy privacy() {
+        return privacy;
     }
 
     @Override

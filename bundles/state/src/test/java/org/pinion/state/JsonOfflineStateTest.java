@@ -41,6 +41,7 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.OfflineState;
 
 class JsonOfflineStateTest {
@@ -205,7 +206,7 @@ class JsonOfflineStateTest {
         try (Cursor<Pin> pins = StoredPins.open(store, new ProtobufPinCodec()).list(null)) {
             for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
                 ByteArrayOutputStream alone = new ByteArrayOutputStream();
-                try (ExportWriter writer = new ExportWriter(alone, ZoneOffset.UTC)) {
+                try (ExportWriter writer = new ExportWriter(alone, ZoneOffset.UTC, Privacy.PUBLIC)) {
                     writer.write(pin);
                 }
                 expected.add(alone.toString(StandardCharsets.UTF_8).strip());

@@ -38,6 +38,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.privacy.Privacy;
 
 class ProtobufPinCodecTest {
     private static final Cid CID = Cid.parse("bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy");
@@ -66,7 +67,7 @@ class ProtobufPinCodecTest {
 
     private static String json(Pin pin) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (ExportWriter writer = new ExportWriter(out, ZoneOffset.UTC)) {
+        try (ExportWriter writer = new ExportWriter(out, ZoneOffset.UTC, Privacy.PUBLIC)) {
             writer.write(pin);
         }
         return out.toString(StandardCharsets.UTF_8);

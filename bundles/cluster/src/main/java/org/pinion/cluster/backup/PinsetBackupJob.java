@@ -42,11 +42,13 @@ import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordText;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
@@ -68,6 +70,7 @@ final class PinsetBackupJob implements ProblemSource {
     private final Part<PeerFolder> folder;
     private final Part<PinState> state;
     private final Part<PinText> text;
+    private final Part<ClusterPrivacy> privacy;
     private final RecordBackup records;
     private final BackupStamp stamp;
     private final LastingProblem problem;
@@ -82,6 +85,7 @@ final class PinsetBackupJob implements ProblemSource {
         folder = peer.part(PeerFolder.class);
         state = peer.part(PinState.class);
         text = peer.part(PinText.class);
+        privacy = peer.part(ClusterPrivacy.class);
         records = new RecordBackup(peer.part(ClusterRecords.class), peer.part(RecordText.class));
         stamp = new BackupStamp(peer);
         problem = new LastingProblem(ProblemCodes.BACKUP_FAILED, Duration.ZERO, executors);
@@ -207,11 +211,12 @@ final class PinsetBackupJob implements ProblemSource {
     /** It reads through one cursor instead of a throttled scan, because a backup has to be a snapshot. */
     private long write(Path target) throws IOException {
         PinText form = text.get();
+        Privacy ofPins = privacy.get().ofContent();
         long count = 0;
         try (Cursor<Pin> pins = state.get().list(null);
                 OutputStream out = new GZIPOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
             for (Pin pin = pins.next(); pin != null; pin = pins.next()) {
-                out.write(form.line(pin).getBytes(StandardCharsets.UTF_8));
+                out.write(form.line(pin, ofPins).getBytes(StandardCharsets.UTF_8));
                 count++;
             }
         }

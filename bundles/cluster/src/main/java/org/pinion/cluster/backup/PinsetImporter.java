@@ -47,6 +47,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 
 /** Imports saved pins. Only those that differ from the current pin set are written, many of them concurrently. */
 final class PinsetImporter implements PinsetImport {
@@ -61,6 +62,7 @@ final class PinsetImporter implements PinsetImport {
     private final PinRestorer saved;
     private final Part<PinState> state;
     private final Part<PinText> text;
+    private final Part<ClusterPrivacy> privacy;
     private final AgreedClock clock;
     private final ShardedPins shards;
 
@@ -69,6 +71,7 @@ final class PinsetImporter implements PinsetImport {
         executors = peer.executors();
         state = peer.part(PinState.class);
         text = peer.part(PinText.class);
+        privacy = peer.part(ClusterPrivacy.class);
         clock = new AgreedClock(peer);
         shards = pinning.shards();
     }
@@ -151,6 +154,9 @@ final class PinsetImporter implements PinsetImport {
                 throw bad("the input contains no pins"
                         + (read.leftOut() > 0 ? ": " + read.reasons().get(0) : "") + "; nothing was changed");
             }
+            privacy.get()
+                    .ofContent()
+                    .checkImport(read.privacy(), "run \"ipfs-cluster-ctl config set cluster.private true\"");
             if (wishes.replace()) {
                 if (read.size() > MAX_REPLACED) {
                     throw bad("the input has " + read.size()

@@ -39,6 +39,9 @@ public final class ProblemCodes {
     /** A known peer has another network secret. */
     public static final String SECRET_DIFFERS = "secret-differs";
 
+    /** A member is less private than the cluster, and therefore holds no content. */
+    public static final String PRIVACY_DIFFERS = "privacy-differs";
+
     /** Members of a CRDT cluster that accept writes do not all trust each other. */
     public static final String TRUST_MISSING = "trust-missing";
 

@@ -16,11 +16,13 @@ package org.pinion.cluster.heartbeat;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,7 +35,6 @@ import org.pinion.cluster.heartbeat.MembershipInputs.PeerFacts;
 import org.pinion.cluster.heartbeat.MembershipInputs.TrustScope;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.Metric;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
@@ -46,6 +47,7 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.toolkit.internal.Members;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,9 @@ import org.slf4j.LoggerFactory;
 public final class MemberSnapshots implements Members {
     /** A peer lists this protocol while its {@code cluster.private} is set. It has no messages. */
     public static final String PRIVATE_PROTOCOL = "/pinion/private/1.0.0";
+
+    /** A peer with a swarm key lists this protocol, followed by the key's {@link Privacy#fingerprint}. It has no messages. */
+    public static final String SWARM_PROTOCOL = "/pinion/swarm-key/";
 
     /** Topics and protocols have to be looked up peer by peer, so they are assumed to be unchanged for this long. */
     static final Duration MAX_AGE = Duration.ofMillis(100);
@@ -76,6 +81,12 @@ public final class MemberSnapshots implements Members {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Supplier<MemberList.Entries> list = () -> MemberList.Entries.NONE;
     private volatile @Nullable Cached cached;
+    private volatile Requirement requirement = new Requirement(Privacy.PUBLIC, false);
+
+    /** The members whose IPFS node has connected to this peer's, which takes the same swarm key. */
+    private final Set<PeerId> inSwarm = ConcurrentHashMap.newKeySet();
+
+    private record Requirement(Privacy ofMembers, boolean knowsSwarm) {}
 
     /**
      * The sources that are cheap to compare, because they are small or keep their identity until they change.
@@ -114,6 +125,34 @@ public final class MemberSnapshots implements Members {
             peer.parts().provide(MemberSnapshots.class, shared);
         }
         return shared;
+    }
+
+    /** The protocols by which a peer announces who gets its content. */
+    public static Set<String> protocolsOf(Privacy privacy) {
+        Set<String> protocols = new HashSet<>();
+        if (privacy.isPrivate()) {
+            protocols.add(PRIVATE_PROTOCOL);
+        }
+        if (!privacy.swarm().isEmpty()) {
+            protocols.add(SWARM_PROTOCOL + privacy.swarm());
+        }
+        return protocols;
+    }
+
+    /** Takes what the cluster's privacy marks require, and whether this peer knows the swarm key of its own node. */
+    public void require(Privacy ofMembers, boolean knowsSwarm) {
+        Requirement next = new Requirement(ofMembers, knowsSwarm);
+        if (!next.equals(requirement)) {
+            requirement = next;
+            changed();
+        }
+    }
+
+    /** Takes whether a member's IPFS node is known to be in the same network. Kubo and release 0.2.0 announce no swarm key. */
+    public void observeNode(PeerId member, boolean hasConnected) {
+        if (hasConnected ? inSwarm.add(member) : inSwarm.remove(member)) {
+            changed();
+        }
     }
 
     void readEntriesFrom(Supplier<MemberList.Entries> entries) {
@@ -165,9 +204,10 @@ public final class MemberSnapshots implements Members {
      */
     MembershipRules rulesForSender(PeerId peer, @Nullable KnownPeer remembered, PingValue ping) {
         TrustPolicy policy = trust.now();
-        Set<Fact> facts = observe(peer, policy != null && policy.isTrusted(peer));
+        Local local = local(policy);
+        Set<Fact> facts = observe(local, peer, policy != null && policy.isTrusted(peer));
         facts.add(Fact.PINGING);
-        return new MembershipRules(local(policy), peer, new PeerFacts(facts, remembered, ping));
+        return new MembershipRules(local, peer, new PeerFacts(facts, remembered, ping));
     }
 
     /** As the snapshot has it, for listeners of pings. Never blocks. */
@@ -190,15 +230,18 @@ public final class MemberSnapshots implements Members {
             scope = TrustInForce.trustsEverybody(policy) ? TrustScope.EVERYBODY : TrustScope.LISTED;
         }
         ClusterConfig own = config.now();
+        Requirement required = requirement;
         return own == null
-                ? new Local(self, "", ownCluster(), scope, false, true)
+                ? new Local(self, "", ownCluster(), scope, false, Privacy.PRIVATE, required.ofMembers, false)
                 : new Local(
                         self,
                         own.settings().peername(),
                         ownCluster(),
                         scope,
                         own.settings().followerMode(),
-                        own.isPrivate());
+                        own.privacy(),
+                        required.ofMembers,
+                        required.knowsSwarm);
     }
 
     private Sources sources(@Nullable TrustPolicy policy) {
@@ -226,8 +269,10 @@ public final class MemberSnapshots implements Members {
         Map<PeerId, PeerFacts> peers = new HashMap<>();
         mentioned(sources, further).forEach((peer, facts) -> {
             TrustInForce stated = sources.trust;
-            facts.addAll(
-                    observe(peer, stated != null ? stated.includes(peer) : policy != null && policy.isTrusted(peer)));
+            facts.addAll(observe(
+                    sources.local,
+                    peer,
+                    stated != null ? stated.includes(peer) : policy != null && policy.isTrusted(peer)));
             Optional<Metric> ping = metrics == null ? Optional.empty() : metrics.latest(PING, peer);
             PingValue value = ping.map(found -> parsed.computeIfAbsent(
                             found.value(),
@@ -260,7 +305,7 @@ public final class MemberSnapshots implements Members {
         return peers;
     }
 
-    private Set<Fact> observe(PeerId peer, boolean trusted) {
+    private Set<Fact> observe(Local local, PeerId peer, boolean trusted) {
         Set<Fact> facts = trusted ? EnumSet.of(Fact.TRUSTED) : EnumSet.noneOf(Fact.class);
         if (peer.equals(self)) {
             return facts;
@@ -271,8 +316,15 @@ public final class MemberSnapshots implements Members {
             facts.add(topic == NamedCluster.Affiliation.SAME ? Fact.SAME_TOPIC : Fact.OTHER_TOPIC);
         }
         Host network = host.now();
-        if (network != null && network.peerstore().protocols(peer).contains(PRIVATE_PROTOCOL)) {
+        Set<String> protocols = network == null ? Set.of() : network.peerstore().protocols(peer);
+        if (protocols.contains(PRIVATE_PROTOCOL)) {
             facts.add(Fact.PRIVATE);
+        }
+        // A connection proves nothing to a node that has the wrong key itself.
+        boolean hasProof = inSwarm.contains(peer)
+                && (!local.knowsSwarm() || local.privacy().swarm().equals(local.swarm()));
+        if (!local.swarm().isEmpty() && (hasProof || protocols.contains(SWARM_PROTOCOL + local.swarm()))) {
+            facts.add(Fact.SAME_SWARM);
         }
         return facts;
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.privacy.Privacy;
 
 /**
  * Everything from which a {@link ClusterMembership} is derived. It has no times, so a ping that only renews the previous one leaves it equal.
@@ -39,9 +40,29 @@ record MembershipInputs(Local local, Map<PeerId, PeerFacts> peers) {
      * The settings of this peer.
      *
      * @param cluster as {@link MemberProfile} names it; empty unless CRDT or Raft runs
-     * @param isPrivate {@code cluster.private}; also true while the settings are unavailable
+     * @param privacy who gets its content; private while the settings are unavailable
+     * @param required what the cluster's privacy marks require of every member
+     * @param knowsSwarm false beside Kubo, whose swarm key this peer cannot see
      */
-    record Local(PeerId self, String name, String cluster, TrustScope trust, boolean follower, boolean isPrivate) {
+    record Local(
+            PeerId self,
+            String name,
+            String cluster,
+            TrustScope trust,
+            boolean follower,
+            Privacy privacy,
+            Privacy required,
+            boolean knowsSwarm) {
+        /** Whether only private members may get content from this peer. */
+        boolean isPrivate() {
+            return privacy.isPrivate() || required.isPrivate();
+        }
+
+        /** The fingerprint of the swarm key that a holder needs; empty if it needs none. */
+        String swarm() {
+            return required.swarm().isEmpty() ? privacy.swarm() : required.swarm();
+        }
+
         boolean isCrdt() {
             return cluster.startsWith(MemberProfile.CRDT);
         }
@@ -68,7 +89,9 @@ record MembershipInputs(Local local, Map<PeerId, PeerFacts> peers) {
         /** It subscribes to the CRDT topic of another cluster. */
         OTHER_TOPIC,
         /** It announces {@link MemberSnapshots#PRIVATE_PROTOCOL}. */
-        PRIVATE
+        PRIVATE,
+        /** It announces the swarm key that a holder needs, or its IPFS node has shown it by connecting to this peer's. */
+        SAME_SWARM
     }
 
     /**

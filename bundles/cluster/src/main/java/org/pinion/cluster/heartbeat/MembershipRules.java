@@ -88,12 +88,22 @@ final class MembershipRules {
         if (role == Role.FOREIGN) {
             return "is not a member of this cluster";
         }
+        if (!hasSwarmKey()) {
+            return "lacks the cluster's swarm key (ipfs_connector.embedded.swarm_key)";
+        }
         return local.isPrivate() && !keepsContentPrivate() ? "is not a trusted peer with cluster.private" : "";
+    }
+
+    private boolean hasSwarmKey() {
+        return local.swarm().isEmpty()
+                || (isSelf
+                        ? !local.knowsSwarm() || local.privacy().swarm().equals(local.swarm())
+                        : facts.has(Fact.SAME_SWARM));
     }
 
     /** Trust is not enough: a member that has joined with other settings, or with Kubo, would publish what it gets. */
     boolean keepsContentPrivate() {
-        return isSelf || (isTrusted() && facts.has(Fact.PRIVATE));
+        return isSelf ? local.privacy().isPrivate() : isTrusted() && facts.has(Fact.PRIVATE);
     }
 
     /** All peers with the network secret exchange pings, so a peer belongs to this cluster until there is evidence to the contrary. */

@@ -42,6 +42,7 @@ import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.Privacy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,7 +135,7 @@ public final class ClusterHost {
             openedWith = added.settings();
             host.configure(added.settings());
             host.configureNatTraversal(added);
-            host.announcePrivacy(added.isPrivate());
+            host.announce(added.privacy());
             discover(discoveries.now());
             return;
         }
@@ -206,7 +207,7 @@ public final class ClusterHost {
         openedWith = settings;
         RunningHost open = RunningHost.open(context, dependencies, settings, prefersTls);
         host = open;
-        open.announcePrivacy(config != null && config.isPrivate());
+        open.announce(config == null ? Privacy.PUBLIC : config.privacy());
         open.configureNatTraversal(config);
         if (routing != null) {
             open.route(routing);

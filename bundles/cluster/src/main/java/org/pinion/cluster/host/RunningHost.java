@@ -20,6 +20,7 @@ import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -52,6 +53,7 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.observations.FigureSource;
+import org.pinion.spi.privacy.Privacy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +80,7 @@ final class RunningHost {
     private @Nullable ServiceRegistration<?> routingService;
     private @Nullable LocalDiscoveries discovering;
     private @Nullable Registration discovery;
-    private boolean announcesPrivacy;
+    private Set<String> privacyProtocols = Set.of();
 
     /**
      * What is needed to open a host.
@@ -162,14 +164,14 @@ final class RunningHost {
         host.mapPorts(config != null && config.mapsPorts());
     }
 
-    /** Tells the other peers whether this one is private. */
-    void announcePrivacy(boolean isPrivate) {
-        if (isPrivate && !announcesPrivacy) {
-            host.handle(MemberSnapshots.PRIVATE_PROTOCOL, stream -> stream.close());
-        } else if (!isPrivate) {
-            host.unhandle(MemberSnapshots.PRIVATE_PROTOCOL);
-        }
-        announcesPrivacy = isPrivate;
+    /** Tells the other peers who gets this one's content. */
+    void announce(Privacy privacy) {
+        Set<String> wanted = MemberSnapshots.protocolsOf(privacy);
+        privacyProtocols.stream().filter(protocol -> !wanted.contains(protocol)).forEach(host::unhandle);
+        wanted.stream()
+                .filter(protocol -> !privacyProtocols.contains(protocol))
+                .forEach(protocol -> host.handle(protocol, stream -> stream.close()));
+        privacyProtocols = wanted;
     }
 
     private static void acceptOtherSecrets(Host host, Secrets secrets) {

@@ -42,6 +42,7 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.spi.start.StartProgress;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
@@ -212,6 +213,7 @@ final class JoinJob implements JoinState, ProblemSource {
             return false;
         }
         authentication.apply();
+        peer.part(ClusterPrivacy.class).get().catchUp();
         if (!POLICY.open(peer.parts()).isEmpty()) {
             peer.part(ClusterPolicy.class).get().catchUp();
         }

@@ -41,7 +41,6 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinRetries;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.toolkit.internal.MemberState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +96,7 @@ final class IpfsNodeDialer implements ProblemSource {
 
     /** Forgets the node of a member that has disconnected. */
     void forget(PeerId member) {
+        snapshots.observeNode(member, false);
         nodes.remove(member);
         doubted.remove(member);
         unconnected.remove(member);
@@ -114,7 +114,11 @@ final class IpfsNodeDialer implements ProblemSource {
         }
         Node node = new Node(id, dialable(id, reported.addresses()));
         doubted.remove(member);
-        if (!node.equals(nodes.put(member, node))) {
+        Node before = nodes.put(member, node);
+        if (!node.equals(before)) {
+            if (before != null && !before.id().equals(id)) {
+                snapshots.observeNode(member, false);
+            }
             introduceMembers();
             unconnected.putIfAbsent(member, 0);
             dial(member, node);
@@ -187,8 +191,11 @@ final class IpfsNodeDialer implements ProblemSource {
 
     /** Untrusted peers are left out, because nobody here can open a volunteer's ports. */
     private @Nullable String describeUnreachable() {
+        ClusterMembership now = snapshots.covering(nodes.keySet());
+        // A member that may not hold content has a problem of its own.
         List<PeerId> members = unconnected.keySet().stream()
                 .filter(member -> unconnected.getOrDefault(member, 0) >= REPORTED_FAILURES && isTrusted(member))
+                .filter(member -> !now.of(member).writes() || now.of(member).mayHoldContent())
                 .sorted()
                 .toList();
         Node node = members.isEmpty() ? null : nodes.get(members.get(0));
@@ -196,11 +203,7 @@ final class IpfsNodeDialer implements ProblemSource {
             return null;
         }
         String other = name(members.get(0));
-        MemberState state = snapshots.covering(nodes.keySet()).of(members.get(0));
-        if (state.isInCluster() && !state.mayHoldContent()) {
-            return other + " gets no content from " + name(peer.id())
-                    + ", because it is not private; run \"config set cluster.private true\", which needs the embedded node of 0.2.0 there";
-        }
+
         String ports = node.addresses().stream()
                 .flatMap(address -> address.value("tcp").stream())
                 .distinct()
@@ -224,6 +227,7 @@ final class IpfsNodeDialer implements ProblemSource {
 
     /** Not for a connection that is merely renewed, because it retries all failed pins. */
     private void reached(PeerId member) {
+        snapshots.observeNode(member, nodes.containsKey(member));
         unconnected.remove(member);
         if (tracker.now() instanceof PinRetries retries) {
             retries.nodeCame();

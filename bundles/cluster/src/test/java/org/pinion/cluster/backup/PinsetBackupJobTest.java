@@ -16,6 +16,7 @@ package org.pinion.cluster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.cluster.common.Fakes.cid;
 import static org.pinion.cluster.common.Fakes.pin;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,11 +45,13 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordText;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinText;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 
 class PinsetBackupJobTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -64,6 +68,8 @@ class PinsetBackupJobTest {
         fakes.services.put(Datastore.class, new TrackerFakes.Store());
         fakes.services.put(ClusterRecords.class, new MemoryClusterRecords());
         fakes.services.put(PinText.class, new Lines());
+        fakes.services.put(
+                ClusterPrivacy.class, stub(ClusterPrivacy.class, Map.of("ofContent", none -> Privacy.PUBLIC)));
         fakes.state.pins.put(cid(1), pin(1, -1, -1));
     }
 

@@ -31,6 +31,7 @@ import org.pinion.cluster.heartbeat.MembershipInputs.TrustScope;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.TrustInForce;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.toolkit.internal.MemberState;
 
 class ClusterMembershipTest {
@@ -50,7 +51,7 @@ class ClusterMembershipTest {
     }
 
     private static Local local(String cluster, TrustScope trust, boolean isPrivate) {
-        return new Local(SELF, "a", cluster, trust, false, isPrivate);
+        return new Local(SELF, "a", cluster, trust, false, new Privacy(isPrivate, ""), Privacy.PUBLIC, true);
     }
 
     @ParameterizedTest

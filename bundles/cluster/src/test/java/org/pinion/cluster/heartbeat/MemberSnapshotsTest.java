@@ -34,6 +34,7 @@ import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustSource;
 import org.pinion.spi.exec.Cancellable;
+import org.pinion.spi.privacy.Privacy;
 
 class MemberSnapshotsTest {
     private static final PeerId B = peer(2);
@@ -86,7 +87,7 @@ class MemberSnapshotsTest {
                 ClusterConfig.class,
                 stub(
                         ClusterConfig.class,
-                        Map.of("isPrivate", none -> true, "settings", none -> Fakes.settings(false, true))));
+                        Map.of("privacy", none -> Privacy.PRIVATE, "settings", none -> Fakes.settings(false, true))));
         assertThat(members.snapshot().of(B).mayHoldContent()).isFalse();
 
         protocols = Set.of(MemberSnapshots.PRIVATE_PROTOCOL);

@@ -39,6 +39,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.start.StartProgress;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 
 class JoinJobTest extends JoiningFixture {
     private final JoinJob join =
@@ -66,6 +67,7 @@ class JoinJobTest extends JoiningFixture {
         assertThat(join.waiting()).contains(JoinState.OPENING);
 
         fakes.services.put(Datastore.class, store);
+        fakes.services.put(ClusterPrivacy.class, stub(ClusterPrivacy.class, Map.of("catchUp", none -> null)));
 
         assertThat(join.joined().toCompletableFuture()).isCompleted();
         assertThat(permission).doesNotExist();
@@ -129,6 +131,8 @@ class JoinJobTest extends JoiningFixture {
                 stub(ApiAuthentication.class, Map.of("require", none -> steps.add("authentication"))));
         fakes.services.put(
                 ClusterPolicy.class, stub(ClusterPolicy.class, Map.of("catchUp", none -> steps.add("policy"))));
+        fakes.services.put(
+                ClusterPrivacy.class, stub(ClusterPrivacy.class, Map.of("catchUp", none -> steps.add("privacy"))));
         records.put(ClusterPolicy.TABLE, ClusterPolicy.OIDC_ROW, new byte[0]);
         mark(JoinState.IMPORTED_ROW);
         join.joined().thenRun(() -> steps.add("open"));
@@ -141,7 +145,7 @@ class JoinJobTest extends JoiningFixture {
         starting.clear();
         fakes.executors.advance(Duration.ofMillis(50));
 
-        assertThat(steps).containsExactly("authentication", "policy", "open");
+        assertThat(steps).containsExactly("authentication", "privacy", "policy", "open");
     }
 
     @Test

@@ -18,16 +18,22 @@ import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.FollowerShare;
 import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.privacy.Privacy;
 
 /** The cluster section as the other components get it. */
 record PublishedClusterConfig(
         ClusterSettings settings,
         BackupSettings backups,
         FollowerShare share,
-        boolean isPrivate,
+        Privacy privacy,
         boolean relays,
         boolean mapsPorts,
         boolean prefersTls,
         JoinSettings joining,
         boolean configuresAuthenticator)
-        implements ClusterConfig {}
+        implements ClusterConfig {
+    @Override
+    public boolean isPrivate() {
+        return privacy.isPrivate();
+    }
+}

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.features.FeatureChoice;
@@ -32,6 +33,7 @@ import org.pinion.config.check.UnauthenticatedListeners;
 import org.pinion.config.check.UnauthenticatedListeners.Finding;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.file.JsonTree;
+import org.pinion.config.file.PeerPaths;
 import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.follower.FollowerConfig;
@@ -42,6 +44,7 @@ import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.FeatureFile;
 import org.pinion.config.load.FeatureSelection;
 import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.load.PeerMarks;
 import org.pinion.config.policy.LocalEdit;
 import org.pinion.config.policy.PolicyLayer;
 import org.pinion.config.schema.ActiveSection;
@@ -56,9 +59,12 @@ import org.pinion.config.view.RedactedConfig;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ConfigFiles;
 import org.pinion.spi.config.ConfigReset;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.PolicyEntry;
+import org.pinion.spi.privacy.Privacy;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /**
  * The configuration of the running peer. Each change produces a whole document that is validated like a file, then published,
@@ -138,7 +144,42 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
 
     /** The running revision as it would be without the cluster policy, for what is copied into another peer's file. */
     public synchronized ConfigRevision withoutPolicy() {
-        return revisionOf(running.document(), PolicyLayer.NONE);
+        ConfigRevision own = revisionOf(running.document(), PolicyLayer.NONE);
+        // The other peer must be neither more nor less private than this one when it starts.
+        own.loaded()
+                .values("cluster")
+                .set("private", running.loaded().values("cluster").bool("private"));
+        return own;
+    }
+
+    synchronized void changeMarks(UnaryOperator<PrivacyMarks> edit) {
+        LoadedConfig loaded = running.loaded();
+        PrivacyMarks changed = edit.apply(loaded.marks().marks());
+        if (!changed.equals(loaded.marks().marks())) {
+            apply(running.next(
+                    loaded.with(new ServiceFile.Raw(running.document().json(), loaded.origin()), changed), flags));
+        }
+    }
+
+    /**
+     * Writes the marks into the datastore's folder too. The datastore then uses the disks that have them, so this must not happen while a
+     * change is being applied. That folder is not created, because its absence shows that a datastore is lost or not mounted.
+     */
+    synchronized void saveMarks() throws IOException {
+        saveMarks(running.selection().store());
+    }
+
+    private void saveMarks(Optional<ConfigFiles.Store> store) throws IOException {
+        PrivacyMarks marks = running.loaded().marks().marks();
+        if (marks.equals(PrivacyMarks.NONE)) {
+            return;
+        }
+        PrivateFiles.createFolder(PeerPaths.own(folder));
+        for (Path place : PeerMarks.folders(folder, store)) {
+            if (Files.isDirectory(place) && !PrivacyMarks.read(place).equals(marks)) {
+                marks.write(place);
+            }
+        }
     }
 
     Map<String, @Nullable Object> file() {
@@ -170,12 +211,20 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
 
     private void publish(ConfigRevision next) {
         running = next;
+        try {
+            saveMarks(Optional.empty());
+        } catch (IOException e) {
+            // A full disk must not keep the peer from starting or from becoming private. The cluster's job tries again.
+            log.error("writing the privacy marks", e);
+        }
         SettingValues values = next.loaded().values("cluster");
         targets.cluster.accept(new PublishedClusterConfig(
                 ClusterSettingsReader.of(values, flags),
                 ClusterSettingsReader.backups(values),
                 ClusterSettingsReader.share(values),
-                values.bool("private"),
+                new Privacy(
+                        values.bool("private"),
+                        next.loaded().marks().configured().swarm()),
                 values.bool("enable_relay_hop"),
                 values.bool("port_mapping"),
                 values.bool("prefer_tls"),
@@ -197,7 +246,9 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         List<Finding> wereOpen = unauthenticated();
         List<Change> changes = previous.changes(next);
         List<ActiveSection> changed = next.selection().active().values().stream()
-                .filter(section -> changes.stream().anyMatch(change -> change.concerns(section.label())))
+                .filter(section -> changes.stream().anyMatch(change -> change.concerns(section.label()))
+                        || isPrivate(section)
+                                != isPrivate(previous.selection().active().get(section.pid())))
                 .toList();
         List<String> warnings = new ArrayList<>();
         try (ComponentWatch.Reactions reactions = targets.components.record(changed)) {
@@ -227,6 +278,10 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         changes.forEach(change -> log.changed(change.line()));
         unauthenticated().stream().filter(open -> !wereOpen.contains(open)).forEach(log::unauthenticated);
         return new Applied(changes, warnings);
+    }
+
+    private static boolean isPrivate(@Nullable ActiveSection section) {
+        return section != null && section.properties().containsKey(ClusterConfig.PRIVATE_PROPERTY);
     }
 
     private static boolean restarts(String label, List<Change> changes) {

@@ -32,6 +32,7 @@ import org.pinion.config.view.ClusterWideSettings;
 import org.pinion.config.view.EffectiveSettings;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.config.ConfigFiles;
 import org.pinion.spi.config.PolicyEntry;
 import org.pinion.spi.config.PolicySettings;
@@ -120,7 +121,14 @@ public final class RunningPolicy implements PolicySettings {
 
     @Override
     public Map<String, String> deviations() {
-        return config.current().loaded().policy().deviations();
+        LoadedConfig loaded = config.current().loaded();
+        Map<String, String> all = new TreeMap<>(loaded.policy().deviations());
+        if (loaded.isPrivateByMark() && entries().containsKey(ClusterPolicy.PRIVATE_ROW)) {
+            all.putIfAbsent(
+                    ClusterPolicy.PRIVATE_ROW,
+                    "cluster.private is false, but content was stored privately and stays so; run \"config set cluster.private true\" to confirm that, or set it to false at this peer to publish all content");
+        }
+        return all;
     }
 
     @Override

@@ -165,7 +165,7 @@ public final class ComponentSelection {
                 add(section.label());
             }
         }
-        NodePrivacy.apply(loaded, active);
+        NodePrivacy.apply(loaded, active, store);
         if (!hasActive("informer") && !loaded.isFaulty("informer")) {
             faults.add(loaded.origin() + ": informer: no component, must be at least one, for example tags"
                     + " (error starting cluster: no informers are passed)");

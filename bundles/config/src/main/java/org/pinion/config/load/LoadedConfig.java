@@ -48,6 +48,8 @@ import org.pinion.config.schema.SectionNames;
 import org.pinion.config.schema.SectionReader;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
+import org.pinion.spi.privacy.Privacy;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /**
  * The content of service.json and the environment, validated against a schema, before the components are selected. If there
@@ -75,6 +77,11 @@ public final class LoadedConfig {
     private String origin = "";
     private boolean sourceUnavailable;
     private @Nullable IdentityFile identity;
+
+    /** The marks of the revision before this one; null at the start, when they come from the files. */
+    private @Nullable PrivacyMarks inheritedMarks;
+
+    private @Nullable PeerMarks marks;
 
     private LoadedConfig(Path folder, Map<String, String> environment, Schema schema, PolicyLayer layer) {
         policy = new AppliedPolicy(layer, folder, environment);
@@ -141,8 +148,12 @@ public final class LoadedConfig {
 
     /** Reads the files again, with the schema that {@link #with} would use. */
     public LoadedConfig reread(DaemonFlags flags) {
-        return tolerant(
-                with -> of(folder, environment, flags, with, policy.layer()).readIdentity());
+        return tolerant(with -> {
+            LoadedConfig other =
+                    of(folder, environment, flags, with, policy.layer()).readIdentity();
+            other.inheritedMarks = marksToInherit();
+            return other;
+        });
     }
 
     /** Returns another configuration of the same folder, environment and identity. */
@@ -156,8 +167,40 @@ public final class LoadedConfig {
             LoadedConfig other = new LoadedConfig(folder, environment, with, layer);
             other.readLayers(raw);
             other.identity = identity;
+            other.inheritedMarks = marksToInherit();
             return other;
         });
+    }
+
+    /** Returns the same document with other privacy marks. */
+    public LoadedConfig with(ServiceFile.Raw raw, PrivacyMarks changed) {
+        LoadedConfig other = with(raw);
+        other.inheritedMarks = changed;
+        return other;
+    }
+
+    private @Nullable PrivacyMarks marksToInherit() {
+        return marks == null ? inheritedMarks : marks.marks();
+    }
+
+    /** Settles the marks once, when the components are selected. The function gets null if there are none to inherit. */
+    PeerMarks settleMarks(Function<@Nullable PrivacyMarks, PeerMarks> derive) {
+        if (marks == null) {
+            marks = derive.apply(inheritedMarks);
+        }
+        return marks;
+    }
+
+    /** Returns the privacy marks. Before the components have been selected, the peer counts as private. */
+    public PeerMarks marks() {
+        return marks == null ? new PeerMarks(PrivacyMarks.NONE, Privacy.PRIVATE) : marks;
+    }
+
+    /** Returns whether {@code cluster.private} is true only because of a privacy mark. */
+    public boolean isPrivateByMark() {
+        return marks != null
+                && !marks.configured().isPrivate()
+                && values("cluster").bool("private");
     }
 
     /** Makes {@link #with} and {@link #reread} use another schema. This configuration keeps its own. */

@@ -14,10 +14,15 @@
 package org.pinion.config.load;
 
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.EnvironmentReader;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.privacy.Privacy;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /** Checks the settings that decide who can get content, and passes them to the components that enforce them. */
 final class NodePrivacy {
@@ -26,8 +31,15 @@ final class NodePrivacy {
     private NodePrivacy() {}
 
     /** The flags are component properties, so that a component cannot start without knowing them. */
-    static void apply(LoadedConfig loaded, Map<String, ActiveSection> active) {
-        boolean isPrivate = loaded.values("cluster").bool("private");
+    static void apply(LoadedConfig loaded, Map<String, ActiveSection> active, Optional<Store> store) {
+        PeerMarks marks = loaded.settleMarks(inherited -> derive(loaded, store, inherited));
+        // The swarm key of a Kubo daemon is not known, so only the mark of a private cluster is held against it.
+        boolean isPrivate = loaded.has(EMBEDDED)
+                ? marks.ofContent().isPrivate() || !marks.configured().protects(marks.ofContent())
+                : marks.ofContent().isPrivate();
+        if (isPrivate) {
+            loaded.values("cluster").set("private", true);
+        }
         for (Map.Entry<String, ActiveSection> section : active.entrySet()) {
             String label = section.getValue().label();
             if (isPrivate && (label.equals(EMBEDDED) || label.equals("api.gateway"))) {
@@ -45,8 +57,24 @@ final class NodePrivacy {
         }
     }
 
+    private static PeerMarks derive(LoadedConfig loaded, Optional<Store> store, @Nullable PrivacyMarks inherited) {
+        SettingValues cluster = loaded.values("cluster");
+        String key = loaded.has(EMBEDDED) ? loaded.values(EMBEDDED).text("swarm_key") : "";
+        PeerMarks found = new PeerMarks(
+                inherited != null
+                        ? inherited
+                        : PeerMarks.read(PeerMarks.folders(loaded.folder(), store), loaded.faults()),
+                new Privacy(cluster.bool("private"), Privacy.fingerprint(key)));
+        // A follower could never release a mark, and its template may change the swarm key.
+        return cluster.bool("follower_mode")
+                ? found
+                : found.completed(inherited == null ? Privacy.fingerprint(cluster.text("secret")) : "");
+    }
+
     private static void checkPrivate(LoadedConfig loaded) {
-        String start = loaded.origin() + ": cluster.private ";
+        String start = loaded.isPrivateByMark()
+                ? "this peer's content is private until \"ipfs-cluster-ctl config set cluster.private false\" runs, and that "
+                : loaded.origin() + ": cluster.private ";
         if (!loaded.has(EMBEDDED)) {
             loaded.faults()
                     .add(

@@ -22,12 +22,14 @@ import org.pinion.config.file.JsonTree;
 import org.pinion.config.load.ComponentSelection;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.LoadedConfig;
+import org.pinion.config.load.PeerMarks;
 import org.pinion.config.policy.AppliedPolicy;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.config.schema.ValueType;
+import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.config.ConfigFiles.Setting;
 
 /** Lists the effective value of every setting with its source: the default, a file, the policy or an environment variable. */
@@ -119,7 +121,9 @@ public final class EffectiveSettings {
         settings.add(new Setting(
                 name,
                 hidden ? RedactedConfig.HIDDEN : JsonTree.compact(value),
-                loaded.policy().source(name).orElseGet(() -> from(section, key))));
+                name.equals(ClusterPolicy.PRIVATE_ROW) && loaded.isPrivateByMark()
+                        ? PeerMarks.SOURCE
+                        : loaded.policy().source(name).orElseGet(() -> from(section, key))));
     }
 
     private String from(Section section, SettingKey key) {

@@ -14,6 +14,7 @@
 package org.pinion.spi.config;
 
 import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.spi.privacy.Privacy;
 
 /** The cluster section of this peer. Registered as a service; replaced by a new one when the section changes. */
 @ProviderType
@@ -35,6 +36,11 @@ public interface ClusterConfig {
     /** Whether content may go only to trusted peers. */
     default boolean isPrivate() {
         return false;
+    }
+
+    /** Who gets this peer's content, by its settings and its privacy marks. The swarm key of a Kubo daemon is not known. */
+    default Privacy privacy() {
+        return isPrivate() ? Privacy.PRIVATE : Privacy.PUBLIC;
     }
 
     /** Whether this peer relays for others while it is publicly reachable. */

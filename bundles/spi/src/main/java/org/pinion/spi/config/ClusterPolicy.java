@@ -24,6 +24,9 @@ public interface ClusterPolicy {
     /** The key of the row that sets up OpenID Connect. With it the cluster requires authentication, even on a peer that cannot apply it. */
     String OIDC_ROW = "access.oidc";
 
+    /** The key of the row that makes the cluster private or public. */
+    String PRIVATE_ROW = "cluster.private";
+
     /** The code of the {@link org.pinion.spi.health.Problem} of a peer that refuses or overrides a value of the policy. */
     String NOT_APPLIED = "policy-not-applied";
 

@@ -22,6 +22,7 @@ import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.privacy.Privacy;
 
 /** The peer's files without a running peer; found by {@code ServiceLoader}. */
 @ProviderType
@@ -127,6 +128,7 @@ public interface ConfigFiles {
      * @param store the datastore of a crdt peer; empty when there is none or there are faults
      * @param components PIDs of the components without which a peer does not start, by the names of their sections
      * @param features the Karaf features that the peer runs
+     * @param privacy who may get the peer's content, by its settings and its privacy marks
      */
     record Reading(
             List<String> faults,
@@ -134,7 +136,8 @@ public interface ConfigFiles {
             List<Listener> listeners,
             Optional<Store> store,
             Map<String, String> components,
-            Set<String> features) {
+            Set<String> features,
+            Privacy privacy) {
         /** Copies the collections. */
         public Reading {
             faults = List.copyOf(faults);
@@ -142,6 +145,17 @@ public interface ConfigFiles {
             listeners = List.copyOf(listeners);
             components = Map.copyOf(components);
             features = Set.copyOf(features);
+        }
+
+        /** A reading of a public peer. */
+        public Reading(
+                List<String> faults,
+                List<String> notes,
+                List<Listener> listeners,
+                Optional<Store> store,
+                Map<String, String> components,
+                Set<String> features) {
+            this(faults, notes, listeners, store, components, features, Privacy.PUBLIC);
         }
 
         /** A reading that says nothing of features. */

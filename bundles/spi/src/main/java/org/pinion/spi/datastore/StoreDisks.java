@@ -15,8 +15,10 @@ package org.pinion.spi.datastore;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /** The disks on which a datastore keeps blocks. Thread-safe; may block on the disk. */
 @ProviderType
@@ -46,6 +48,14 @@ public interface StoreDisks {
      */
     default boolean isOverflow(Path folder) {
         return false;
+    }
+
+    /**
+     * The live marks on the disks that are not used because the {@link PrivacyMarks} in the store's folder lack them. Such a disk counts as
+     * failed until the peer has adopted or released its marks. Never blocks.
+     */
+    default Set<String> unadoptedMarks() {
+        return Set.of();
     }
 
     /** What a disk is used for. */

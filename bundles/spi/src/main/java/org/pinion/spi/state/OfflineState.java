@@ -17,15 +17,27 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.OfflineConsensus;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.privacy.Privacy;
 
 /** Export, import and cleanup of a pin set while the peer is down; found by {@code ServiceLoader}. */
 @ConsumerType
 public interface OfflineState {
     /** Writes every pin as one line of JSON; returns how many. */
     long exportTo(Datastore store, OutputStream out) throws IOException;
+
+    /** The same for pins that only some may get. An implementation that cannot record that refuses with {@code NOT_SUPPORTED}. */
+    default long exportTo(Datastore store, OutputStream out, Privacy privacy) throws IOException {
+        if (!privacy.equals(Privacy.PUBLIC)) {
+            throw new ClusterException(ErrorCode.NOT_SUPPORTED, getClass().getName() + " cannot mark pins as private");
+        }
+        return exportTo(store, out);
+    }
 
     /** Replaces the pin set by the lines of {@code in}; returns how many. All or nothing: a bad line changes nothing. */
     long importFrom(Datastore store, InputStream in) throws IOException;
@@ -37,6 +49,11 @@ public interface OfflineState {
     default long importFrom(Datastore store, InputStream in, Runnable beforeReplacing) throws IOException {
         beforeReplacing.run();
         return importFrom(store, in);
+    }
+
+    /** As {@link #importFrom(Datastore, InputStream, Runnable)}, and the step is told who may get the content of the new pins. */
+    default long importChecked(Datastore store, InputStream in, Consumer<Privacy> beforeReplacing) throws IOException {
+        return importFrom(store, in, () -> beforeReplacing.accept(Privacy.PUBLIC));
     }
 
     /**

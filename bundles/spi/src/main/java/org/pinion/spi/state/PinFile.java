@@ -17,6 +17,7 @@ import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 
 /** Pins that {@link PinText} read and checked; they wait in a temporary file, which goes when this is closed. */
 @ConsumerType
@@ -26,6 +27,11 @@ public interface PinFile extends AutoCloseable {
 
     /** All pins in the order of the text, as often as they are wanted. */
     Cursor<Pin> pins();
+
+    /** Who may get the pins' content, by the strictest line. */
+    default Privacy privacy() {
+        return Privacy.PUBLIC;
+    }
 
     /** How many lines were left out. */
     long leftOut();

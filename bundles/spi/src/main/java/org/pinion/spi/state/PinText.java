@@ -16,7 +16,10 @@ package org.pinion.spi.state;
 import java.io.IOException;
 import java.io.InputStream;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.privacy.Privacy;
 
 /**
  * Pins as text, one JSON object a line, in the form that the reference exports. A service, and found by {@code
@@ -26,6 +29,14 @@ import org.pinion.spi.Pin;
 public interface PinText {
     /** The line of a pin, with its end. */
     String line(Pin pin);
+
+    /** The same for a pin that only some may get. An implementation that cannot record that refuses with {@code NOT_SUPPORTED}. */
+    default String line(Pin pin, Privacy privacy) {
+        if (!privacy.equals(Privacy.PUBLIC)) {
+            throw new ClusterException(ErrorCode.NOT_SUPPORTED, getClass().getName() + " cannot mark pins as private");
+        }
+        return line(pin);
+    }
 
     /**
      * Reads a text to its end before anything is done with its pins: UTF-8 or UTF-16, packed with gzip or not.

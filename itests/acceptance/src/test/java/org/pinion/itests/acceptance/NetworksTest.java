@@ -145,16 +145,14 @@ class NetworksTest {
                 not fetches stranger b
                 status 401 "127.0.0.1:8080/ipfs/$cid"
 
-                # A member that has joined with the secret alone would publish what it gets.
+                # A member that has joined with the secret alone becomes private before it gets anything.
                 CLUSTER_SECRET=$(sed -n 's/.*"secret": "\\(.*\\)".*/\\1/p' a/service.json | head -1) peer public --ipfs embedded
                 until_true sees a 2
-                everywhere=$(echo everywhere | ctl a add -Q -)
-                reported() { ctl a health cluster | grep 'public gets no content'; }
-                until_true reported
-                not holds public "$everywhere"
+                ctl a pin add --rmin -1 --rmax -1 "$cid"
+                until_true holds public "$cid"
+                not fetches stranger public
 
                 ctl a config set cluster.private false
-                until_true holds public "$everywhere"
                 until_true fetches stranger b
                 status 200 "127.0.0.1:8080/ipfs/$cid"
 

@@ -41,6 +41,8 @@ import org.pinion.config.schema.SettingKey;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.privacy.Privacy;
+import org.pinion.toolkit.internal.LocalPrivacy;
 
 /** The real configuration layers of a simulated peer, over a service.json with the defaults and without Config Admin. */
 public final class SimulatedConfig {
@@ -50,6 +52,7 @@ public final class SimulatedConfig {
 
     public final RunningConfig running;
     public final PolicySettings policy;
+    public final LocalPrivacy privacy;
 
     /** Reads the peer's folder. {@code changed} is called after each change. */
     public SimulatedConfig(SimulatedPeer peer, Runnable changed) {
@@ -70,6 +73,7 @@ public final class SimulatedConfig {
                 components(peer));
         running = new RunningConfig(first, DaemonFlags.NONE, targets, log);
         policy = new RunningPolicy(running, targets);
+        privacy = new RunningPrivacy(running);
     }
 
     private static String service() {
@@ -113,6 +117,24 @@ public final class SimulatedConfig {
         return stub(
                 ComponentWatch.Reactions.class,
                 Map.of("awaitDelivery", limit -> true, "refusals", none -> refusals, "close", none -> null));
+    }
+
+    /** Who gets the peer's content, as its components are told. */
+    public Privacy published() {
+        LoadedConfig loaded = running.current().loaded();
+        return new Privacy(
+                loaded.values("cluster").bool("private"),
+                loaded.marks().configured().swarm());
+    }
+
+    /** Writes the service.json of a peer with the embedded node, which it needs to be private. */
+    public static void writeEmbedded(Path folder, boolean isPrivate, String swarmKey) throws IOException {
+        create(folder);
+        Map<String, Object> json = JsonTree.parseObject(SERVICE);
+        Section.put(json, "cluster.secret", "ab".repeat(32));
+        Section.put(json, "cluster.private", isPrivate);
+        Section.put(json, "ipfs_connector.embedded", Map.of("routing", "none", "swarm_key", swarmKey));
+        Files.writeString(folder.resolve(ServiceFile.FILE), JsonTree.compact(json));
     }
 
     /** The properties of a section that the policy sets. */

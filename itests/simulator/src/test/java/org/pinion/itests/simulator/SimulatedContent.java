@@ -27,6 +27,8 @@ import org.pinion.ipld.dag.PbNode;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
+import org.pinion.spi.privacy.Privacy;
+import org.pinion.toolkit.internal.Members;
 
 /** The content that exists: its sizes, and whether a node outside the cluster provides it. */
 public final class SimulatedContent {
@@ -71,7 +73,21 @@ public final class SimulatedContent {
     boolean canFetch(SimulatedPeer peer, Pin pin) {
         return !withdrawn.contains(pin.cid())
                 || cluster.peers.stream()
-                        .anyMatch(other -> other.node.up && other.node.has(pin) && cluster.connected(peer, other));
+                        .anyMatch(other -> other.node.up
+                                && other.node.has(pin)
+                                && cluster.connected(peer, other)
+                                && serves(other, peer));
+    }
+
+    /** As the embedded node: nodes need the same swarm key to connect, and a private one serves only the members that may hold content. */
+    private static boolean serves(SimulatedPeer holder, SimulatedPeer asker) {
+        if (holder == asker || !holder.isUp() || !asker.isUp()) {
+            return true;
+        }
+        Privacy privacy = holder.process().privacy();
+        return privacy.swarm().equals(asker.process().privacy().swarm())
+                && (!privacy.isPrivate()
+                        || holder.get(Members.class).snapshot().of(asker.id).mayHoldContent());
     }
 
     /** Creates a folder of raw files, which other folders may share. */

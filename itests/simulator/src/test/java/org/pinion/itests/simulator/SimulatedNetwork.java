@@ -16,6 +16,7 @@ package org.pinion.itests.simulator;
 import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.Host;
@@ -40,6 +42,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.rpc.RpcClient;
@@ -54,6 +57,7 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
     private final SimulatedPeer peer;
     private final SimulatedCluster cluster;
     private final RpcDispatch server;
+    private final Map<PeerId, Privacy> announced = new HashMap<>();
     private Consumer<PubSubMessage> subscriber = message -> {};
 
     SimulatedNetwork(SimulatedProcess process) {
@@ -63,13 +67,21 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
         server = new RpcDispatch(process.parts);
     }
 
+    /** A host remembers what a peer has announced last. */
+    private Set<String> protocolsOf(PeerId id) {
+        cluster.peers.stream()
+                .filter(other -> other.id.equals(id) && other.isUp() && cluster.connected(peer, other))
+                .forEach(other -> announced.put(id, other.process().privacy()));
+        return MemberSnapshots.protocolsOf(announced.getOrDefault(id, Privacy.PUBLIC));
+    }
+
     /** A host without streams or events. It identifies every peer as Pinion, which decides how statuses are streamed from it. */
     Host host() {
         Peerstore peerstore = stub(
                 Peerstore.class,
                 Map.of(
                         "protocols",
-                        id -> Set.of(),
+                        id -> protocolsOf((PeerId) id[0]),
                         "info",
                         id -> Optional.of(new PeerInfo((PeerId) id[0], Set.of(), List.of(), "pinion/simulated", ""))));
         Registration ignored = () -> {};

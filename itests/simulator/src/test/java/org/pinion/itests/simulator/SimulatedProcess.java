@@ -58,6 +58,7 @@ import org.pinion.cluster.membership.MembershipModule;
 import org.pinion.cluster.overview.OverviewEndpoint;
 import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.cluster.placement.PlacementModule;
+import org.pinion.cluster.privacy.PrivacyService;
 import org.pinion.cluster.status.StatusService;
 import org.pinion.cluster.stored.PinStorageService;
 import org.pinion.config.TestSection;
@@ -104,9 +105,11 @@ import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.placement.AllocationFilter;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.state.JsonPinText;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
+import org.pinion.toolkit.internal.LocalPrivacy;
 
 /** What runs on a {@link SimulatedPeer} between a start and a kill. It wires the real components as Declarative Services would. */
 public final class SimulatedProcess {
@@ -165,11 +168,22 @@ public final class SimulatedProcess {
         config = new SimulatedConfig(peer, this::reconfigure);
         services.put(LiveConfig.class, config.running);
         services.put(PolicySettings.class, config.policy);
+        services.put(LocalPrivacy.class, config.privacy);
         settings = readSettings();
         services.put(ClusterConfig.class, new ClusterConfig() {
             @Override
             public ClusterSettings settings() {
                 return settings;
+            }
+
+            @Override
+            public boolean isPrivate() {
+                return privacy().isPrivate();
+            }
+
+            @Override
+            public Privacy privacy() {
+                return config.published();
             }
 
             @Override
@@ -214,6 +228,11 @@ public final class SimulatedProcess {
         schedule(SimulatedCluster.PING, () -> services.add(Health.class, () -> ready, Map.of("pinion.ready", true)));
     }
 
+    /** Who gets the content of its node. */
+    public Privacy privacy() {
+        return config.published();
+    }
+
     private void reconfigure() {
         settings = readSettings();
         SECTIONS.forEach((feature, label) -> invoke(components.get(feature), "modified", section(label)));
@@ -243,6 +262,7 @@ public final class SimulatedProcess {
         placement.allocator().filterWith(() -> all(AllocationFilter.class));
         PinningModule pinning = new PinningModule(local, writer, placement, () -> all(OwnerSource.class));
         Registrations registered = new Registrations(context);
+        new PrivacyService(local).register(registered);
         placement.register(registered);
         pinning.register(registered);
         registered.add(PinStatuses.class, new StatusService(local, pinning.shards()));

@@ -82,6 +82,7 @@ final class Schemas {
                     "size", INTEGER.orNull().describedAs("With size=true: the bytes of one copy; null if unknown"))
             .optionalField("size_estimated", BOOLEAN)
             .optionalField("replaced", REPLACED)
+            .optionalField("privacy", STRING.describedAs("In an export: private, or the fingerprint of a swarm key"))
             .named("Pin");
     static final ApiSchema STATUS = choice(
                     "undefined",

@@ -16,6 +16,7 @@ package org.pinion.api.restapi;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.pinion.json.PinForm;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.Pinset;
@@ -32,6 +33,8 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.Privacy;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 
 /** The pin set as a whole: saved, and brought back. */
 final class StateRoutes {
@@ -43,12 +46,14 @@ final class StateRoutes {
     private final Part<Pinset> pinset;
     private final Part<PinsetImport> imports;
     private final Part<History> history;
+    private final Part<ClusterPrivacy> privacy;
     private final Executors executors;
 
     StateRoutes(Parts parts, Executors executors) {
         pinset = parts.of(Pinset.class);
         imports = parts.of(PinsetImport.class);
         history = parts.of(History.class);
+        privacy = parts.of(ClusterPrivacy.class);
         this.executors = executors;
     }
 
@@ -89,11 +94,12 @@ final class StateRoutes {
 
     /** In the present shapes, whoever asks: the text is there to be read again. */
     private CompletionStage<Void> export(Exchange exchange) {
+        Privacy ofPins = privacy.get().ofContent();
         return Replies.lines(
                 executors,
                 Legacy.unwanted(exchange),
                 pinset.get().list(null),
-                (out, pin) -> JsonRecords.pin(out, pin, false));
+                (out, pin) -> out.value(json -> out.pins().exportedPin(json, pin, PinForm.STORED, ofPins)));
     }
 
     private CompletionStage<Void> importPins(Exchange exchange) throws IOException {

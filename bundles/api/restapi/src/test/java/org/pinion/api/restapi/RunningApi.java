@@ -13,6 +13,8 @@
  */
 package org.pinion.api.restapi;
 
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -50,8 +52,10 @@ import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.pintracker.PinReconciler;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.stored.PinStorage;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 
 /** The real API on real listeners over a cluster in memory. */
 final class RunningApi implements AutoCloseable {
@@ -63,6 +67,7 @@ final class RunningApi implements AutoCloseable {
     final PeerEndpoints endpoints;
     final RestApi api;
     private final ApiServer server;
+    volatile Privacy privacy = Privacy.PUBLIC;
 
     /** Stands for a provider in one of Pinion's own bundles. */
     interface Shipped extends EndpointProvider {}
@@ -88,6 +93,7 @@ final class RunningApi implements AutoCloseable {
         services.put(PinsetImport.class, cluster);
         services.put(PinStatuses.class, cluster);
         services.put(PinStorage.class, copies);
+        services.put(ClusterPrivacy.class, stub(ClusterPrivacy.class, Map.of("ofContent", none -> privacy)));
         services.put(Peers.class, cluster);
         services.put(Health.class, cluster);
         services.put(Adder.class, cluster);

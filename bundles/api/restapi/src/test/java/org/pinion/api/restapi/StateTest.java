@@ -39,6 +39,7 @@ import org.pinion.spi.cluster.PinsetImport.Wishes;
 import org.pinion.spi.consensus.History;
 import org.pinion.spi.consensus.HistoryReport;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 
 /** The pin set as a whole, over HTTP. */
 class StateTest {
@@ -80,6 +81,16 @@ class StateTest {
         assertThat(api.ask("GET", "/state", "Accept: " + Legacy.MEDIA_TYPE))
                 .contains("\"cid\":\"" + CID + "\",\"type\":\"pin\"")
                 .doesNotContain("{\"/\":");
+    }
+
+    @Test
+    void eachLineOfAPrivateClusterSaysSo() throws IOException {
+        hold(CID, "one");
+        assertThat(api.ask("GET", "/state")).doesNotContain("privacy");
+
+        api.privacy = Privacy.PRIVATE;
+
+        assertThat(api.ask("GET", "/state")).contains(",\"privacy\":\"private\"}\n");
     }
 
     @Test

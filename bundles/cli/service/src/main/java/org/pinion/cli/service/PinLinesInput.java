@@ -37,7 +37,7 @@ final class PinLinesInput extends InputStream {
     private boolean isAtEnd() {
         if (at == line.length) {
             Pin pin = pins.next();
-            line = pin == null ? new byte[0] : text.line(pin).getBytes(StandardCharsets.UTF_8);
+            line = pin == null ? new byte[0] : text.line(pin, file.privacy()).getBytes(StandardCharsets.UTF_8);
             at = 0;
         }
         return line.length == 0;

@@ -42,6 +42,7 @@ import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.OfflineState;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinText;
@@ -68,11 +69,6 @@ final class StateCommand {
     @SuppressWarnings("NullAway.Init")
     ServiceCommand program;
 
-    private void withStore(ConsensusFlag consensus, String doing, StoppedPeer.Work work) throws IOException {
-        StoppedPeer.withStore(
-                program.surroundings, ServiceCommand.NAME, program.folder(), consensus.flags(), doing, work);
-    }
-
     /** Opens the store for work that needs to know what the files say. */
     void open(ConsensusFlag consensus, String doing, StoppedPeer.StoreWork work) throws IOException {
         StoppedPeer.open(program.surroundings, ServiceCommand.NAME, program.folder(), consensus.flags(), doing, work);
@@ -81,7 +77,7 @@ final class StateCommand {
     /** Work that replaces the pin set; it runs {@code saveOld} before its first change. */
     @FunctionalInterface
     private interface Replacement {
-        void run(OfflineState state, OpenDatastore store, Runnable saveOld) throws IOException;
+        void run(OfflineState state, OpenDatastore store, Privacy privacy, Runnable saveOld) throws IOException;
     }
 
     private void replacePins(ConsensusFlag consensus, NewStoreFlag newStore, String doing, Replacement work)
@@ -91,7 +87,7 @@ final class StateCommand {
         StoppedPeer.open(program.surroundings, ServiceCommand.NAME, program.folder(), flags, doing, (files, store) -> {
             OfflineState state = Providers.one(OfflineState.class, one -> true, "");
             if (!files.components().containsKey("consensus.raft")) {
-                work.run(state, store, () -> {});
+                work.run(state, store, files.privacy(), () -> {});
                 return;
             }
             OfflineRaft raft = new OfflineRaft(
@@ -101,6 +97,7 @@ final class StateCommand {
             work.run(
                     state,
                     store,
+                    files.privacy(),
                     () -> raft.savePins(store).ifPresent(saved -> say("the old pin set is kept in " + saved)));
             raft.deleteLog();
         });
@@ -137,10 +134,13 @@ final class StateCommand {
 
         @Override
         public Integer call() throws IOException {
-            parent.withStore(consensus, "exporting state", (state, store) -> {
+            parent.open(consensus, "exporting state", (files, store) -> {
+                OfflineState state = Providers.one(OfflineState.class, one -> true, "");
                 AtomicLong exported = new AtomicLong();
                 OutputFile.write(
-                        file, parent.program.surroundings.out(), out -> exported.set(state.exportTo(store, out)));
+                        file,
+                        parent.program.surroundings.out(),
+                        out -> exported.set(state.exportTo(store, out, files.privacy())));
                 exportRecords(store);
                 long stored = countPins(store);
                 if (exported.get() < stored) {
@@ -241,12 +241,13 @@ final class StateCommand {
             RecordsFile found = RecordsFile.of(records, files.isEmpty() ? null : files.get(0));
             RecordsFile source = found != null && (records != null || found.exists()) ? found : null;
             SecretRecovery.Plan recovery = check(source);
-            parent.replacePins(consensus, newStore, "importing state", (state, store, saveOld) -> {
+            parent.replacePins(consensus, newStore, "importing state", (state, store, privacy, saveOld) -> {
                 // Records that stay may be newer than the pins.
                 PinChanges changes =
                         new PinChanges(min, max, peers, source == null && !new RecordPolicies(store).isClean());
                 try (InputStream in = partial || !changes.isNone() ? pins(open(), changes) : open()) {
-                    state.importFrom(store, in, () -> {
+                    state.importChecked(store, in, ofPins -> {
+                        privacy.checkImport(ofPins, "set cluster.private to true in service.json");
                         recovery.store().run();
                         saveOld.run();
                     });
@@ -352,7 +353,7 @@ final class StateCommand {
             if (!parent.confirmed(force, question)) {
                 return 0;
             }
-            parent.replacePins(consensus, newStore, "cleaning state", (state, store, saveOld) -> {
+            parent.replacePins(consensus, newStore, "cleaning state", (state, store, privacy, saveOld) -> {
                 saveOld.run();
                 state.cleanPins(store);
                 cleanRecords(store);

@@ -50,9 +50,11 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 
 /** A peer in memory, behind the real commands, client and endpoints. */
 final class FakePeer implements AutoCloseable {
@@ -82,6 +84,7 @@ final class FakePeer implements AutoCloseable {
             case "list" -> list((Cid) arguments[0]);
             default -> throw new IllegalStateException(name);
         });
+        put(ClusterPrivacy.class, (name, arguments) -> Privacy.PUBLIC);
         put(PinStorage.class, (name, arguments) -> new StorageWatch() {
             @Override
             public CompletionStage<StorageStatus> next(Duration maxWait) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -314,6 +315,11 @@ final class BlockFiles implements StoreDisks {
     @Override
     public boolean isOverflow(Path folder) {
         return folder.equals(disks.home().folder()) && disks.isOverflow(disks.home());
+    }
+
+    @Override
+    public Set<String> unadoptedMarks() {
+        return disks.unadoptedMarks();
     }
 
     @Override

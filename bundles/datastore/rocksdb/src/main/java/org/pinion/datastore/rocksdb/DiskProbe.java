@@ -16,13 +16,17 @@ package org.pinion.datastore.rocksdb;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.BlockDisk.Health;
 import org.pinion.datastore.rocksdb.BlockDisk.Role;
 import org.pinion.datastore.rocksdb.FileLayer.Access;
 import org.pinion.spi.datastore.FreeSpace;
 import org.pinion.spi.datastore.Salvageable;
+import org.pinion.spi.datastore.StoreDisks;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /** Finds out what is in the folder of a data disk. Thread-safe; the probes of one folder take turns, and delay no other folder's. */
 final class DiskProbe {
@@ -33,6 +37,7 @@ final class DiskProbe {
     private final Path folder;
     private final DiskIo io;
     private final AtomicInteger readErrors = new AtomicInteger();
+    private volatile Set<String> unadoptedMarks = Set.of();
 
     DiskProbe(Path store, Path folder, FileLayer layer) {
         this.store = store;
@@ -69,7 +74,13 @@ final class DiskProbe {
             DiskIdentity identity = requireIdentity(id);
             Object fileSystem = io.call(Access.READ, folder, () -> PackFiles.fileSystemOf(folder));
             io.measure();
+            PrivacyMarks ofStore = marksOfStore();
+            PrivacyMarks onDisk = io.call(Access.READ, folder, () -> PrivacyMarks.read(folder));
+            requireAdopted(onDisk, ofStore);
             try {
+                if (!onDisk.live().equals(ofStore.live())) {
+                    io.run(Access.WRITE, folder, () -> ofStore.write(folder));
+                }
                 if (!identity.names(store)) {
                     claim(new DiskIdentity(id, store.toString()));
                 } else if (testsWrite || readsFail || (before != null && !before.isWritable())) {
@@ -90,6 +101,30 @@ final class DiskProbe {
                     ? before
                     : state(id, folder, Health.UNREADABLE, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** A failure here is not the data disk's, which therefore keeps its state. */
+    private PrivacyMarks marksOfStore() throws OverloadException {
+        try {
+            return PrivacyMarks.read(store);
+        } catch (IOException e) {
+            throw new OverloadException("the privacy marks in " + store + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** The store's marks follow the peer's, so a disk with further ones would be served by a peer that is less private than its blocks. */
+    private void requireAdopted(PrivacyMarks onDisk, PrivacyMarks ofStore) throws IOException {
+        unadoptedMarks = ofStore.adopting(onDisk.live()).live().stream()
+                .filter(mark -> !ofStore.live().contains(mark))
+                .collect(Collectors.toUnmodifiableSet());
+        if (!unadoptedMarks.isEmpty()) {
+            throw new IOException("its blocks are private, so it is used as soon as this peer is private too");
+        }
+    }
+
+    /** See {@link StoreDisks#unadoptedMarks}. */
+    Set<String> unadoptedMarks() {
+        return unadoptedMarks;
     }
 
     private BlockDisk state(long id, Object fileSystem, Health health, String failure) {

@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.BlockDisk.Health;
 import org.pinion.datastore.rocksdb.BlockDisk.Role;
@@ -157,6 +158,12 @@ final class DiskSet {
                 && usesDataDisks
                 && isBesideIndex(disk)
                 && new DiskSetting(store, 0, false).equals(settings.get(store));
+    }
+
+    Set<String> unadoptedMarks() {
+        return probes.values().stream()
+                .flatMap(probe -> probe.unadoptedMarks().stream())
+                .collect(Collectors.toSet());
     }
 
     boolean needsProbes() {

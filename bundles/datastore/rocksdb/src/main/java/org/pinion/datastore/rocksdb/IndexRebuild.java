@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.StoreDisks;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /** Indexes all blocks on the disks of a closed store that it does not know. A run that is interrupted keeps its progress. */
 final class IndexRebuild {
@@ -38,6 +41,7 @@ final class IndexRebuild {
         try (PackingStore store = PackingStore.open(folder, settings, Runnable::run)) {
             BlockFiles files = store.disks();
             files.diskSet().adopt(DiskIdentity.disksOf(folder, settings, true));
+            adoptMarks(folder, files.diskSet());
             for (Segment segment : files.catalog().all()) {
                 if (segment.setAside() > 0 && segment.isDescribed()) {
                     // The read errors may have passed.
@@ -64,6 +68,22 @@ final class IndexRebuild {
             store.sync();
             return report;
         }
+    }
+
+    /** The peer reads the store's marks before it starts, so it is private before the first recovered block can be served. */
+    private static void adoptMarks(Path folder, DiskSet disks) {
+        if (disks.unadoptedMarks().isEmpty()) {
+            return;
+        }
+        try {
+            PrivacyMarks.read(folder).adopting(disks.unadoptedMarks()).write(folder);
+        } catch (IOException e) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE,
+                    "the disks hold private content, and " + folder + " cannot record that: " + e.getMessage(),
+                    e);
+        }
+        disks.watch(Runnable::run, false);
     }
 
     /** Returns the number of bytes that were read. */

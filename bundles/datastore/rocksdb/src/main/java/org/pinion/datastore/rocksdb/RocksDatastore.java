@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.StoreMonitor;
@@ -130,6 +131,11 @@ final class RocksDatastore extends ForwardingDatastore
     @Override
     public boolean isOverflow(Path folder) {
         return store.disks().isOverflow(folder);
+    }
+
+    @Override
+    public Set<String> unadoptedMarks() {
+        return store.disks().unadoptedMarks();
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,9 +47,11 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.StoreDisks;
 import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.SyncMark;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /**
  * Runs the real store through random adds, collections and drains, while any call to a data disk can fail, hang or meet a power loss, and
@@ -58,6 +61,7 @@ class StoreModelTest {
     private static final int FIRST_SEED = Integer.getInteger("pinion.seed", 1);
     private static final int STEPS = 120;
     private static final int OLD_BLOCKS = 30;
+    private static final PrivacyMarks PRIVATE = new PrivacyMarks(Set.of("private/1"), Set.of());
 
     private final FaultyDisks faults = new FaultyDisks();
     private final List<DiskSetting> disks = new ArrayList<>();
@@ -115,6 +119,8 @@ class StoreModelTest {
         IntStream.range(0, OLD_BLOCKS).forEach(this::pin);
         saveIndex();
         saveDisk();
+        // From here on the peer is private, which the saved index and the saved disk do not know.
+        PRIVATE.write(test.folder);
 
         try {
             for (int step = 0; step < STEPS; step++) {
@@ -306,8 +312,25 @@ class StoreModelTest {
         restart();
     }
 
-    private void restart() {
+    /** The peer's own folder is lost too, so only the marks in the store's folder make it private. It adopts those of its disks. */
+    private void restart() throws IOException {
         syncedLog = null;
+        test.restart();
+        if (PrivacyMarks.read(test.folder).equals(PRIVATE)) {
+            return;
+        }
+        for (DiskSetting disk : disks) {
+            if (PrivacyMarks.read(disk.folder()).equals(PRIVATE)) {
+                // An empty disk that is draining is reported as drained, whatever its health.
+                assertThat(test.report(disk).state())
+                        .as("the state of a private disk")
+                        .isIn(StoreDisks.State.FAILED, StoreDisks.State.DRAINED);
+                assertThat(IntStream.range(0, blocks).filter(i -> isOn(disk.folder(), i)))
+                        .as("the blocks of a private disk")
+                        .allMatch(i -> test.store.disks().isUnavailable(key(i)));
+            }
+        }
+        PRIVATE.write(test.folder);
         test.restart();
     }
 
@@ -347,6 +370,10 @@ class StoreModelTest {
     }
 
     private boolean isOnFirstDisk(int number) {
+        return isOn(firstDisk(), number);
+    }
+
+    private boolean isOn(Path disk, int number) {
         Place place = place(number);
         return place != null
                 && test.store
@@ -354,7 +381,7 @@ class StoreModelTest {
                         .diskSet()
                         .get(test.store.disks().catalog().get(place.segment()).disk())
                         .folder()
-                        .equals(firstDisk());
+                        .equals(disk);
     }
 
     private void saveDisk() throws IOException {

@@ -105,6 +105,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'webhook-failing': {title: 'A webhook accepts no events', link: ['Webhooks', '#/webhooks']},
   'webhook-disabled': {title: 'A webhook is disabled', link: ['Webhooks', '#/webhooks']},
   'webhook-events-dropped': {title: 'Events of a webhook were dropped', link: ['Webhooks', '#/webhooks']},
+  'privacy-differs': {title: 'A member is less private than the cluster'},
   'secret-differs': {title: 'The cluster secret differs on PEER'},
   'cluster-differs': {title: 'Another cluster is configured on PEER'},
   'policy-not-applied': {title: 'The cluster policy is not in force on PEER', link: POLICY},

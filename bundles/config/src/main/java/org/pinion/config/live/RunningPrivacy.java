@@ -1,0 +1,54 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.config.live;
+
+import java.io.IOException;
+import java.util.function.UnaryOperator;
+import org.pinion.spi.privacy.Privacy;
+import org.pinion.spi.privacy.PrivacyMarks;
+import org.pinion.toolkit.internal.LocalPrivacy;
+
+/** Changes the privacy marks through the running configuration, so that the components follow them like any setting. Any thread. */
+public final class RunningPrivacy implements LocalPrivacy {
+    private final RunningConfig config;
+
+    public RunningPrivacy(RunningConfig config) {
+        this.config = config;
+    }
+
+    @Override
+    public PrivacyMarks marks() {
+        return config.current().loaded().marks().marks();
+    }
+
+    @Override
+    public Privacy configured() {
+        return config.current().loaded().marks().configured();
+    }
+
+    @Override
+    public boolean controlsNode() {
+        return config.current().runs("ipfs_connector.embedded");
+    }
+
+    @Override
+    public void change(UnaryOperator<PrivacyMarks> edit) {
+        config.changeMarks(edit);
+    }
+
+    @Override
+    public void save() throws IOException {
+        config.saveMarks();
+    }
+}

@@ -1,0 +1,43 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.toolkit.internal;
+
+import java.io.IOException;
+import java.util.function.UnaryOperator;
+import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.spi.privacy.Privacy;
+import org.pinion.spi.privacy.PrivacyMarks;
+
+/** The privacy marks of this peer, which make it private whatever its settings say. Any thread. */
+@ProviderType
+public interface LocalPrivacy {
+    /** The marks that apply now. Never blocks. */
+    PrivacyMarks marks();
+
+    /** What the settings, the policy and the environment ask for without the marks. Never blocks. */
+    Privacy configured();
+
+    /** Whether this peer runs the embedded node, and therefore decides who gets its blocks. Never blocks. */
+    boolean controlsNode();
+
+    /**
+     * Changes the marks, and blocks until the components follow them.
+     *
+     * @throws ClusterException {@code BAD_REQUEST} if this peer cannot become private, as beside Kubo
+     */
+    void change(UnaryOperator<PrivacyMarks> edit);
+
+    /** Writes the marks into the peer's folder and that of its datastore, where they are missing. Blocks. */
+    void save() throws IOException;
+}
