@@ -43,6 +43,13 @@ public interface Exchange {
      */
     default void auditTarget(String target) {}
 
+    /**
+     * Keeps the response out of shared caches, whatever headers the handler or the settings give it. The server does that by itself
+     * for a request with the header {@code Authorization}, so this is for a credential elsewhere in the request. Call it before the
+     * first {@link #write}; it also holds for the error response of a handler that fails.
+     */
+    default void forbidSharedCaching() {}
+
     /** The body; blocks; may be read while the answer is written. */
     InputStream body() throws IOException;
 

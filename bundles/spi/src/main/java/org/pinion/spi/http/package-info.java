@@ -13,7 +13,7 @@
  */
 /** HTTP APIs as data: routes, requests and answers without a server's classes. */
 @Export
-@Version("1.12.0")
+@Version("1.13.0")
 @NullMarked
 package org.pinion.spi.http;
 

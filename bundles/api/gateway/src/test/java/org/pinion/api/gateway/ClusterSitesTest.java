@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,7 +47,6 @@ import org.pinion.common.site.SiteFiles;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
-import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.multiformats.Cid;
@@ -58,7 +56,6 @@ import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.RawResponse;
 import org.pinion.itests.testkit.RunningNode;
 import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.IpnsRouting;
@@ -88,7 +85,8 @@ class ClusterSitesTest {
             "hugo", "index.html 404.html about/index.html blog/index.html blog/index.xml blog/first/index.html",
             "both", "a.html a/index.html v1.2.html",
             "dataset", "rows/0.csv");
-    private static final Set<String> BLOCKED = ConcurrentHashMap.newKeySet();
+    private static final ExactRules RULES = new ExactRules();
+    private static final Set<String> BLOCKED = RULES.paths;
     private static final AtomicLong SEQUENCE = new AtomicLong();
 
     private static volatile Cid live;
@@ -98,7 +96,7 @@ class ClusterSitesTest {
     @BeforeAll
     static void open() throws ReflectiveOperationException {
         NODE.services().put(ClusterNames.class, new OneName());
-        NODE.services().put(Guard.class, new ExactRules());
+        NODE.services().put(Guard.class, RULES);
         port = NODE.openGateway(Map.of("sites", """
                 {"site.example": "site", "www.site.example": "site", "key.example": "/ipns/%s", "blog.example": "/ipns/%<s/blog"}
                 """.formatted(NAME)));
@@ -390,6 +388,21 @@ class ClusterSitesTest {
     }
 
     @Test
+    void theHeadersOfASiteCannotOpenAResponseToATokenToSharedCaches() throws Exception {
+        Cid page = NODE.putFile("page");
+        Cid headers = NODE.putFile("/*\n Cache-Control: s-maxage=86400\n CDN-Cache-Control: max-age=9");
+        live = directory(Map.of("index.html", page, "docs/index.html", page, "_headers", headers));
+        point(KEY, "/ipfs/" + live);
+        assertThat(get("/").header("Cache-Control")).isEqualTo("s-maxage=86400");
+
+        for (String path : List.of("/", "/docs", "/?format=dag-json")) {
+            RawResponse response = get(path, "Authorization: Bearer token");
+            assertThat(response.header("Cache-Control")).as(path).startsWith("private");
+            assertThat(response.head()).doesNotContain("s-maxage", "public").doesNotContainIgnoringCase("CDN-");
+        }
+    }
+
+    @Test
     void headersApplyOnlyOnTheSitesOwnOrigin() throws IOException {
         live = directory(Map.of(
                 "index.html",
@@ -502,43 +515,6 @@ class ClusterSitesTest {
         @Override
         public Optional<SiteOptions> siteOptions(PeerId key) {
             return key.equals(PeerId.of(KEY)) ? Optional.of(options) : Optional.empty();
-        }
-    }
-
-    private static final class ExactRules implements Guard, Denylist {
-        @Override
-        public String name() {
-            return "rules";
-        }
-
-        @Override
-        public Set<Aspect> aspects() {
-            return Set.of(Aspect.CONTENT);
-        }
-
-        @Override
-        public Use use() {
-            return Use.IN_USE;
-        }
-
-        @Override
-        public Denylist denylist() {
-            return this;
-        }
-
-        @Override
-        public boolean isEmpty() {
-            return BLOCKED.isEmpty();
-        }
-
-        @Override
-        public boolean blocks(Cid cid) {
-            return BLOCKED.contains(cid.toString());
-        }
-
-        @Override
-        public boolean blocks(IpfsPath path) {
-            return BLOCKED.contains(path.toString());
         }
     }
 }

@@ -61,6 +61,11 @@ class ForwardingExchange implements Exchange {
     }
 
     @Override
+    public void forbidSharedCaching() {
+        exchange.forbidSharedCaching();
+    }
+
+    @Override
     public InputStream body() throws IOException {
         return exchange.body();
     }

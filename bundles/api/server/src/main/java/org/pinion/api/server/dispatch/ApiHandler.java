@@ -43,6 +43,7 @@ import org.pinion.api.server.requestlog.RequestLogger;
 import org.pinion.api.server.transport.DisconnectAwareEndPoint;
 import org.pinion.api.server.transport.HttpProtocols;
 import org.pinion.api.server.transport.SocketConnector;
+import org.pinion.common.Redaction;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
@@ -196,7 +197,9 @@ public final class ApiHandler {
             runner.refuse(
                     exchange,
                     400,
-                    "path is not well encoded: " + request.getHttpURI().getPath(),
+                    "path is not well encoded: "
+                            + Redaction.redact(
+                                    String.valueOf(request.getHttpURI().getPath())),
                     timed);
             return;
         }

@@ -23,6 +23,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
+import org.pinion.api.server.requestlog.RequestSecrets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,15 +57,13 @@ public final class PlainTextErrorHandler extends ErrorHandler {
         }
         if (response.getStatus() == HttpStatus.INTERNAL_SERVER_ERROR_500) {
             Object cause = request.getAttribute(ERROR_EXCEPTION);
+            String path = RequestSecrets.redactEncoded(
+                    String.valueOf(request.getHttpURI().getPath()));
             if (stopping.getAsBoolean()) {
-                LOG.debug("api={} failed on {} while it stopped: {}", api, request.getHttpURI(), cause);
+                LOG.debug("api={} failed on {} while it stopped: {}", api, path, cause);
                 response.setStatus(HttpStatus.SERVICE_UNAVAILABLE_503);
             } else {
-                LOG.warn(
-                        "api={} status=500 path={} error={}",
-                        api,
-                        request.getHttpURI().getPath(),
-                        cause);
+                LOG.warn("api={} status=500 path={} error={}", api, path, cause);
             }
         }
         if (response.getStatus() == HttpStatus.SERVICE_UNAVAILABLE_503) {

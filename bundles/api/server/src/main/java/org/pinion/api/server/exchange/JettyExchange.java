@@ -27,6 +27,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.transport.DisconnectAwareEndPoint;
+import org.pinion.common.Redaction;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
@@ -76,6 +77,11 @@ public final class JettyExchange implements Exchange {
     @Override
     public void auditTarget(String target) {
         outcome.target(target);
+    }
+
+    @Override
+    public void forbidSharedCaching() {
+        writer.forbidSharedCaching();
     }
 
     @Override
@@ -311,7 +317,8 @@ public final class JettyExchange implements Exchange {
 
     private void refuseCommitted() {
         if (writer.isCommitted()) {
-            throw new IllegalStateException("the response to " + info.rawTarget() + " has already begun");
+            throw new IllegalStateException(
+                    "the response to " + Redaction.redact(info.rawTarget()) + " has already begun");
         }
     }
 

@@ -34,6 +34,7 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.transport.DisconnectAwareEndPoint;
+import org.pinion.common.Redaction;
 import org.pinion.spi.http.StreamEnd;
 
 /**
@@ -63,6 +64,9 @@ public final class ResponseWriter implements AutoCloseable {
 
     private boolean headSent;
 
+    /** Whether the response depends on a credential. It outlasts {@link #reset}. */
+    private boolean isPrivate;
+
     /** Whether the first write was all of the response. */
     private boolean whole;
 
@@ -78,6 +82,11 @@ public final class ResponseWriter implements AutoCloseable {
         this.request = request;
         this.response = response;
         this.body = body;
+        this.isPrivate = request.getHeaders().contains(HttpHeader.AUTHORIZATION);
+    }
+
+    void forbidSharedCaching() {
+        isPrivate = true;
     }
 
     void status(int value) {
@@ -177,8 +186,8 @@ public final class ResponseWriter implements AutoCloseable {
     /** Drops what the handler prepared or wrote; nothing of it may have been sent. */
     void reset() {
         if (headSent) {
-            throw new IllegalStateException(
-                    "the response to " + request.getHttpURI().getPath() + " has already begun");
+            throw new IllegalStateException("the response to "
+                    + Redaction.redact(String.valueOf(request.getHttpURI().getPath())) + " has already begun");
         }
         close();
         held = null;
@@ -299,6 +308,10 @@ public final class ResponseWriter implements AutoCloseable {
             } else {
                 fields.add(header.name, wire(header.value));
             }
+        }
+        // A stored 401 would be sent to the clients that have a credential.
+        if (isPrivate || status == 401) {
+            PrivateCaching.apply(request.getMethod(), fields);
         }
         if (!announced.isEmpty()) {
             beginStream(fields);

@@ -74,7 +74,8 @@ public final class RequestSecrets {
                 : api.secretParameters().contains(name) || Redaction.isSecretParameter(name);
     }
 
-    private static String redactEncoded(String raw) {
+    /** A part of a URL as it was sent, without what has the form of a secret. */
+    public static String redactEncoded(String raw) {
         String decoded = decode(raw);
         String clean = Redaction.redact(decoded);
         return clean.equals(decoded) ? raw : clean.replace(" ", "%20");
