@@ -14,6 +14,7 @@
 package org.pinion.api.restapi;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.pinion.spi.endpoint.Endpoint;
@@ -69,7 +70,7 @@ record EndpointTable(List<Endpoint> endpoints, List<String> refusals) {
             for (Endpoint endpoint : contribution.endpoints) {
                 Owned candidate = new Owned(contribution.owner, endpoint);
                 Optional<String> obstacle = served.size() < MAX_CONTRIBUTED
-                        ? clash(candidate, taken, foreign)
+                        ? clash(candidate, contribution, taken, foreign)
                         : Optional.of("bundles have contributed " + MAX_CONTRIBUTED + " endpoints, the limit");
                 if (obstacle.isPresent()) {
                     refusals.add(candidate + " is not served: " + obstacle.get());
@@ -83,14 +84,16 @@ record EndpointTable(List<Endpoint> endpoints, List<String> refusals) {
         return new EndpointTable(List.copyOf(served), List.copyOf(refusals));
     }
 
-    private static Optional<String> clash(Owned candidate, List<Owned> taken, List<ForeignRoute> foreign) {
+    private static Optional<String> clash(
+            Owned candidate, Contribution origin, List<Owned> taken, List<ForeignRoute> foreign) {
         Endpoint endpoint = candidate.endpoint;
         for (Owned other : taken) {
+            boolean isSibling = origin.endpoints.contains(other.endpoint);
             String what = candidate.overlaps(other.endpoint.method(), other.path)
                     ? "route"
                     : endpoint.name().equalsIgnoreCase(other.endpoint.name())
                             ? "name"
-                            : sameCommand(endpoint, other.endpoint) ? "command" : "";
+                            : sameCommand(endpoint, other.endpoint, isSibling) ? "command" : "";
             if (!what.isEmpty()) {
                 return Optional.of("its " + what + " clashes with that of " + other + "; give it another " + what);
             }
@@ -102,12 +105,16 @@ record EndpointTable(List<Endpoint> endpoints, List<String> refusals) {
                         + ") of the API " + route.api + " on the same address; give it another route");
     }
 
-    private static boolean sameCommand(Endpoint one, Endpoint other) {
+    /** Only the provider of a command may reserve some of its arguments as subcommands, as {@code share ls} does. */
+    private static boolean sameCommand(Endpoint one, Endpoint other, boolean isSibling) {
         if (one.command().isEmpty() || other.command().isEmpty()) {
             return false;
         }
         EndpointCommand mine = one.command().get();
         EndpointCommand theirs = other.command().get();
+        if (isSibling) {
+            return !Collections.disjoint(mine.spellings(), theirs.spellings());
+        }
         return takesWordsOf(mine, theirs) || takesWordsOf(theirs, mine);
     }
 
