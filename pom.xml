@@ -57,6 +57,7 @@
     <module>bundles/access/requests</module>
     <module>bundles/access/audit</module>
     <module>bundles/access/keyring</module>
+    <module>bundles/access/links</module>
     <module>bundles/webhooks</module>
     <module>bundles/config</module>
     <module>bundles/supervision</module>

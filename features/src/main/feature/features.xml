@@ -378,6 +378,13 @@
     <feature>pinion-events</feature>
     <bundle start-level="77">mvn:org.pinion/org.pinion.access.keyring/${project.version}</bundle>
   </feature>
+  <feature name="pinion-access-links" description="Links with which anybody can read one file or folder at a gateway" version="${project.version}">
+    <details>Also uses, if installed: pinion-access-requests, pinion-access-users, pinion-api-gateway, pinion-api-webui</details>
+    <feature>pinion-cluster</feature>
+    <feature>pinion-access-keyring</feature>
+    <feature>pinion-api-content</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.access.links/${project.version}</bundle>
+  </feature>
   <feature name="pinion-webhooks" description="Signed webhooks for pins and problems" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
@@ -469,7 +476,7 @@
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.common/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-gateway" description="The IPFS HTTP gateway of the embedded node" version="${project.version}">
-    <details>Also uses, if installed: pinion-api-content, pinion-names-publisher, pinion-names-resolver</details>
+    <details>Also uses, if installed: pinion-access-links, pinion-api-content, pinion-names-publisher, pinion-names-resolver</details>
     <feature>pinion-api-common</feature>
     <feature>pinion-api-server</feature>
     <feature>pinion-caffeine</feature>
@@ -540,8 +547,9 @@
   <feature name="pinion-publishing" description="Group: published and followed names" version="${project.version}">
     <feature>pinion-names-publisher</feature>
   </feature>
-  <feature name="pinion-gateway" description="Group: the gateway, the Kubo RPC API, reading content and resolving names" version="${project.version}">
+  <feature name="pinion-gateway" description="Group: the gateway, share links, the Kubo RPC API, reading content and resolving names" version="${project.version}">
     <feature>pinion-api-gateway</feature>
+    <feature>pinion-access-links</feature>
     <feature>pinion-api-kuborpc</feature>
     <feature>pinion-api-content</feature>
     <feature>pinion-names-resolver</feature>

@@ -96,6 +96,11 @@ public abstract class ClusterTopics {
         return new InvitationCalls(documents());
     }
 
+    /** Manages the links with which anybody can read one file or folder. */
+    public final ShareCalls shares() {
+        return new ShareCalls(documents());
+    }
+
     /** Manages the receivers of events. */
     public final WebhookCalls webhooks() {
         return new WebhookCalls(documents());

@@ -31,7 +31,7 @@ public final class Redaction {
     /** The JSON parser quotes a word that it does not understand, which may be a password whose quotes are missing. */
     private static final String UNPARSED = "Unrecognized token '";
 
-    /** Tokens, invitations, webhook secrets, JSON Web Tokens and cluster secrets, which end up in the wrong argument. */
+    /** Tokens, invitations, share links, webhook secrets, JSON Web Tokens and cluster secrets, which end up in the wrong argument. */
     private static final Pattern SECRET =
             Pattern.compile("(?:pinion[a-z0-9]*|whsec)_[\\w+/=-]{16,}|\\beyJ[\\w-]{8,}\\.[\\w.-]*|\\b\\p{XDigit}{64}\\b"
                     + "|(?<=" + UNPARSED + ")[^']+");

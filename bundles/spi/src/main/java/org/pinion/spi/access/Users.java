@@ -44,4 +44,11 @@ public interface Users {
      * @throws org.pinion.spi.ClusterException {@code UNAVAILABLE} while the records cannot be read
      */
     boolean wasRemoved(String user);
+
+    /**
+     * How often a user of that name has been removed. What is to end with a user records this number, and ends when it grows.
+     *
+     * @throws org.pinion.spi.ClusterException {@code UNAVAILABLE} while the records cannot be read
+     */
+    int generation(String user);
 }

@@ -111,6 +111,11 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     }
 
     @Override
+    public int generation(String user) {
+        return Account.isName(user) ? store.currentAccount(user).generation() : 0;
+    }
+
+    @Override
     public List<Endpoint> endpoints() {
         List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, notices, clock).endpoints());
         all.addAll(new TokenEndpoints(store, notices, lastUses, this::isInUse, parts, clock).endpoints());

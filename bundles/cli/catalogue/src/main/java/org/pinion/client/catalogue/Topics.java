@@ -37,7 +37,7 @@ public final class Topics {
     private static final List<Task> TASKS = List.of(
             task("Sign-in", "login logout contexts whoami"),
             task("Cluster", "overview id peers invitations config secrets follower-template version"),
-            task("Content", "add ls cat get pin status versions trash import denylist"),
+            task("Content", "add ls cat get share pin status versions trash import denylist"),
             task("Publishing", "publish names follows"),
             task("User", "users tokens quotas requests audit"),
             task("Monitoring", "health usage jobs guards webhooks"),
@@ -70,6 +70,7 @@ public final class Topics {
             entry("requests", "Manages what each user has pinned"),
             entry("scrub", "Verifies the stored blocks"),
             entry("secrets", "Rotates the cluster secret, and gets the recovery secret"),
+            entry("share", "Creates, lists and revokes links to files and folders"),
             entry("state", "Exports, imports and compacts the pin set"),
             entry("tokens", "Manages the tokens with which users and programs sign in"),
             entry("trash", "Restores what was unpinned"),

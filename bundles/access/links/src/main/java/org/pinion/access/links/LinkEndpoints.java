@@ -1,0 +1,155 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.links;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import org.pinion.ipld.dag.path.ContentReferences;
+import org.pinion.json.document.Documents;
+import org.pinion.json.model.CommandResult;
+import org.pinion.json.model.links.NewShareLink;
+import org.pinion.json.model.links.ShareLink;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.job.Dormant;
+
+/** Creates, lists and revokes share links. Every role may, because a link grants no more than its user can read and pass on. */
+final class LinkEndpoints {
+    private static final String EXPIRE_IN = "expire-in";
+
+    private final Dormant<LinksModule> module;
+
+    LinkEndpoints(Dormant<LinksModule> module) {
+        this.module = module;
+    }
+
+    List<Endpoint> endpoints() {
+        return Declaration.bind(declarations(), this);
+    }
+
+    static List<Declaration<LinkEndpoints>> declarations() {
+        return List.of(creating(), listing(), revoking());
+    }
+
+    private static Declaration<LinkEndpoints> creating() {
+        return scoped(Endpoint.post(
+                        "ShareCreate", "/shares", "Creates a link with which anybody can read a file or folder"))
+                .sensitive()
+                .parameters(
+                        Parameter.query(
+                                        "path",
+                                        ApiSchema.REFERENCE,
+                                        "The name or CID of a pin, or the name of a site, and optionally a path below it")
+                                .asRequired(),
+                        Parameter.query(
+                                EXPIRE_IN,
+                                ApiSchema.STRING.with("default", "7d"),
+                                "How long the link works, such as 30m, 12h or 30d; at most 365d"))
+                .response(Documents.json(NewShareLink.class))
+                .command(EndpointCommand.of("share", "path")
+                        .describedAs("""
+                                The link works without a token at the gateway of any peer, and is shown only once. It keeps leading \
+                                to the content that the path has now, while that is pinned.
+                                """)
+                        .example("{} report/summary.pdf", "prints a link to one file, for a week")
+                        .example("{} --expire-in 12h report", "prints a link to a folder")
+                        .shownAs("{url}"))
+                .jsonOf(LinkEndpoints::create);
+    }
+
+    private static Declaration<LinkEndpoints> listing() {
+        return scoped(Endpoint.get("ShareList", "/shares", "Lists your valid links; for a manager, those of all users"))
+                .response(Documents.lines(ShareLink.class))
+                .command(EndpointCommand.of("share ls")
+                        .example("{}", "lists the links without their secrets, newest first")
+                        .column("ID", "id")
+                        .column("NAME", "label")
+                        .column("USER", "user")
+                        .column("CREATED", "created")
+                        .column("EXPIRES", "expires")
+                        .column("CID", "cid"))
+                .jsonOf(LinkEndpoints::list);
+    }
+
+    private static Declaration<LinkEndpoints> revoking() {
+        return scoped(Endpoint.delete("ShareRemove", "/shares/{id}", "Revokes a link"))
+                .parameters(Parameter.path("id", "The link's ID, which is also the 16 characters after pinionlink_"))
+                .response(Documents.json(CommandResult.class))
+                .command(EndpointCommand.of("share rm", "id")
+                        .example("{} 5f0c2a9e71d3b846", "ends the link at all peers")
+                        .shownAs("{message}"))
+                .jsonOf(LinkEndpoints::revoke);
+    }
+
+    private static Endpoint.Builder scoped(Endpoint.Builder endpoint) {
+        return endpoint.tag("Share links").permission(Permission.READ).callerScoped();
+    }
+
+    private NewShareLink create(EndpointCall call) {
+        Duration lifetime = LinkLimits.lifetime(call.text(EXPIRE_IN));
+        return module.get().issuer().issue(call.text("path"), lifetime, call.exchange());
+    }
+
+    private Cursor<ShareLink> list(EndpointCall call) {
+        Caller caller = call.exchange().caller();
+        LinkStore store = module.get().store();
+        Instant now = module.get().clock().estimate();
+        return Cursor.of(store.all().stream()
+                .filter(link -> manages(caller, link) && store.isValid(link, now))
+                .sorted(Comparator.comparing(LinkRow::created).reversed())
+                .map(link -> new ShareLink(
+                        link.id(),
+                        link.label(),
+                        link.user(),
+                        link.cid(),
+                        link.source(),
+                        link.created(),
+                        link.expires()))
+                .toList());
+    }
+
+    private CommandResult revoke(EndpointCall call) {
+        String id = call.text("id");
+        if (!LinkSecret.isId(id)) {
+            // The text may be the link itself, so it is not repeated.
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, "the ID of a link has 16 hexadecimal digits; \"share ls\" lists the IDs");
+        }
+        LinkStore store = module.get().store();
+        LinkRow link = store.find(id)
+                .filter(found -> manages(call.exchange().caller(), found))
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_FOUND, "you have no link " + id + "; \"share ls\" lists your links"));
+        call.exchange().auditTarget(id + " " + link.source());
+        store.revoke(link);
+        return new CommandResult("the link " + id + " to " + ContentReferences.quote(link.label()) + " was revoked");
+    }
+
+    private static boolean manages(Caller caller, LinkRow link) {
+        return caller.role().includes(Role.MANAGE)
+                || (link.owner() != null && link.user().equals(caller.user()));
+    }
+}

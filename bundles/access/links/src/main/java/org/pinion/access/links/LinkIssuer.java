@@ -1,0 +1,85 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.links;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.pinion.common.site.UrlText;
+import org.pinion.ipld.dag.path.ContentReferences;
+import org.pinion.json.model.links.NewShareLink;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.ShareLinks;
+
+/** Creates links. Any thread; blocks. */
+final class LinkIssuer {
+    private final LinkStore store;
+    private final SigningKeys keys;
+    private final LinkClock clock;
+    private final SharedContent content;
+    private final GatewayOrigin gateway;
+
+    LinkIssuer(LinkStore store, SigningKeys keys, LinkClock clock, Parts parts) {
+        this.store = store;
+        this.keys = keys;
+        this.clock = clock;
+        content = new SharedContent(parts);
+        gateway = new GatewayOrigin(parts);
+    }
+
+    /** Records a link of the exchange's caller, and returns the only copy of its secret. */
+    NewShareLink issue(String reference, Duration lifetime, Exchange exchange) {
+        LinkRow.Owner owner = store.ownerFor(exchange.caller());
+        ShareLinks.Grant grant = content.find(reference, exchange.caller());
+        LinkClock.Reading now = clock.require();
+        Instant created = now.earlier().truncatedTo(ChronoUnit.SECONDS);
+        Instant expires = created.plusSeconds(lifetime.toSeconds());
+        if (!now.later().isBefore(expires)) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "the link would have expired already, because the clocks of the peers differ by "
+                            + Duration.between(now.earlier(), now.later()).toSeconds()
+                            + " s; synchronize them with NTP");
+        }
+        String keyId = keys.current();
+        byte[] key = keys.open(keyId)
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.UNAVAILABLE, "this peer cannot open the key " + keyId + " for links; try again"));
+        LinkRow link = new LinkRow(
+                LinkSecret.newId(),
+                owner,
+                grant.cid(),
+                grant.source().toString(),
+                grant.label(),
+                created,
+                expires,
+                keyId);
+        exchange.auditTarget(link.id() + " until " + expires + " " + link.source());
+        add(link, now.later());
+        String path = ShareLinks.PATH + LinkSecret.of(link, key) + "/" + UrlText.encode(link.label());
+        GatewayOrigin.Choice origin = gateway.choose(exchange.request());
+        String hint = "Anybody with this link can read " + ContentReferences.quote(link.label()) + " until " + expires
+                + ". It is shown only once; \"share rm " + link.id() + "\" revokes it.\n" + origin.advice();
+        return new NewShareLink(link.id(), origin.url() + path, path, link.cid(), expires, hint.strip());
+    }
+
+    /** The lock keeps concurrent requests at this peer within the limits. */
+    private synchronized void add(LinkRow link, Instant now) {
+        LinkLimits.checkRoom(store.all(), link.user(), other -> store.isValid(other, now));
+        store.links.put(link.id(), link);
+    }
+}

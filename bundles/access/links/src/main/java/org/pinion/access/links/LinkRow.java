@@ -1,0 +1,69 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.links;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.document.DocumentField;
+import org.pinion.spi.access.Users;
+
+/**
+ * The record of a share link. It is written once, and has no secret.
+ *
+ * @param owner null if an operator has created the link
+ * @param source the path from a pin's root that led to {@code cid}
+ * @param key the ID of the key that signs it
+ */
+record LinkRow(
+        String id,
+        @DocumentField(optional = true) @Nullable Owner owner,
+        Cid cid,
+        String source,
+        String label,
+        Instant created,
+        Instant expires,
+        String key) {
+    /**
+     * The user with whom a link ends.
+     *
+     * @param generation see {@link Users#generation}
+     * @param added whether the table of users had the user; those of an OpenID Connect issuer need not be in it
+     */
+    record Owner(String user, int generation, boolean added) {
+        boolean hasEnded(Users users) {
+            return users.generation(user) != generation || (added && !users.exists(user));
+        }
+    }
+
+    /** Empty for an operator. */
+    String user() {
+        return owner == null ? "" : owner.user();
+    }
+
+    /** The fields that the secret signs, which are all of them. Links that have been sent depend on this list. */
+    List<String> signedFields() {
+        return List.of(
+                id,
+                user(),
+                owner == null ? "" : owner.generation() + (owner.added() ? "+" : ""),
+                cid.toString(),
+                source,
+                label,
+                Long.toString(created.getEpochSecond()),
+                Long.toString(expires.getEpochSecond()),
+                key);
+    }
+}

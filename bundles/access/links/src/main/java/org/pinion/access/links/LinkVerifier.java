@@ -1,0 +1,67 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.links;
+
+import java.time.Instant;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.consensus.JoinState;
+import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.part.Part;
+import org.pinion.toolkit.internal.ShareLinks;
+
+/** Checks the secret of a link against the records. It caches nothing, so a revocation counts as soon as it arrives. Any thread; blocks. */
+record LinkVerifier(LinkStore store, SigningKeys keys, LinkClock clock, Part<JoinState> joining) implements ShareLinks {
+    private static final String ASK = "; ask the sender for a new one";
+
+    @Override
+    public Grant verify(String secret) {
+        LinkSecret.Claim claim = LinkSecret.claim(secret).orElseThrow(LinkVerifier::invalid);
+        JoinState state = joining.now();
+        // A peer that is still joining may have a link without its revocation.
+        if (state != null && state.waiting().isPresent()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "this peer does not have the records of its cluster yet; try again later");
+        }
+        Instant now = clock.require().later();
+        LinkRow link = store.find(claim.id())
+                .orElseThrow(() -> now.isBefore(claim.expires()) ? invalid() : expired(claim.expires()));
+        byte[] key = keys.open(link.key())
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "this peer does not have the key of this link; try again later, or at another peer"));
+        if (!LinkSecret.matches(secret, link, key)) {
+            throw invalid();
+        }
+        if (store.isRevoked(link)) {
+            throw new HttpStatusException(410, "this link has been revoked" + ASK);
+        }
+        if (!now.isBefore(link.expires())) {
+            throw expired(link.expires());
+        }
+        return new Grant(link.cid(), IpfsPath.parse(link.source()), link.label());
+    }
+
+    private static HttpStatusException invalid() {
+        return new HttpStatusException(
+                404,
+                "this link is not valid: it is incomplete, was altered, or has not reached this peer yet;"
+                        + " check that you have copied all of it");
+    }
+
+    private static HttpStatusException expired(Instant time) {
+        return new HttpStatusException(410, "this link expired at " + time + ASK);
+    }
+}

@@ -1,0 +1,36 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.links;
+
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.consensus.JoinState;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Parts;
+
+/** The parts of this bundle that exist once a link is used at this peer. */
+record LinksModule(LinkStore store, SigningKeys keys, LinkClock clock, LinkVerifier verifier, LinkIssuer issuer) {
+    /** Prunes until the parts are closed. Never waits. */
+    static LinksModule start(PeerId self, Parts parts, Executors executors) {
+        LinkStore store = new LinkStore(parts);
+        SigningKeys keys = new SigningKeys(parts);
+        LinkClock clock = new LinkClock(self, executors.clock(), parts);
+        new LinkPruningJob(store, clock, parts, executors).start();
+        return new LinksModule(
+                store,
+                keys,
+                clock,
+                new LinkVerifier(store, keys, clock, parts.of(JoinState.class)),
+                new LinkIssuer(store, keys, clock, parts));
+    }
+}

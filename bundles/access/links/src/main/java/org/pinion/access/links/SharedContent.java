@@ -1,0 +1,91 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.access.links;
+
+import java.util.List;
+import org.pinion.ipld.dag.path.ContentReferences;
+import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.names.ContentResolver;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.ShareLinks;
+
+/** Finds the content that a caller wants to share, and refuses what the caller may not read by name. Any thread; blocks. */
+final class SharedContent {
+    private static final int MAX_LABEL_CHARS = 100;
+    private static final int MAX_SOURCE_CHARS = 1024;
+
+    private final Part<ContentResolver> resolver;
+    private final Part<Pinset> pinset;
+    private final Part<PinRequests> requests;
+
+    SharedContent(Parts parts) {
+        resolver = parts.of(ContentResolver.class);
+        pinset = parts.of(Pinset.class);
+        requests = parts.of(PinRequests.class);
+    }
+
+    /** What a link to a reference would grant. */
+    ShareLinks.Grant find(String reference, Caller caller) {
+        ContentResolver.Resolved found = resolver.get().resolve(reference, caller);
+        IpfsPath source = found.path();
+        if (source.namespace() == IpfsPath.Namespace.IPNS) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "a link cannot follow " + ContentReferences.quote(reference)
+                            + "; give the name or the CID of a pin");
+        }
+        if (source.toString().length() > MAX_SOURCE_CHARS) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "the path has " + source.toString().length() + " characters, and a link allows " + MAX_SOURCE_CHARS
+                            + "; share a folder above it");
+        }
+        // The resolver finds only the names that the caller may see, but it accepts any CID.
+        String name = found.name().isEmpty()
+                ? visiblePin(source.root(), caller).options().name()
+                : found.name();
+        Cid cid = resolver.get().cid(source.toString(), caller);
+        List<String> names = source.names();
+        return new ShareLinks.Grant(cid, source, label(names.isEmpty() ? name : names.get(names.size() - 1)));
+    }
+
+    private Pin visiblePin(Cid root, Caller caller) {
+        Pinset visible = caller.seesAllPins()
+                ? pinset.get()
+                : requests.get().view(caller).service(Pinset.class);
+        return visible.get(root)
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_FOUND,
+                        root + " is not one of the pins that \"pin ls\" shows you; for a file inside a pin,"
+                                + " give the pin's name or CID and the path below it"));
+    }
+
+    /** One segment of a URL that no browser normalizes. A long name keeps its end, whose extension decides the media type. */
+    static String label(String name) {
+        String last = name.substring(name.lastIndexOf('/') + 1)
+                .replaceAll("[\\p{Cntrl}\\\\]", "_")
+                .strip();
+        int excess = last.codePointCount(0, last.length()) - MAX_LABEL_CHARS;
+        String label = excess > 0 ? last.substring(last.offsetByCodePoints(0, excess)) : last;
+        return label.matches("\\.{0,2}") ? "shared" : label;
+    }
+}
