@@ -34,6 +34,7 @@ import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.RequestDeadline;
+import org.pinion.common.Redaction;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -166,10 +167,10 @@ public final class GatewayApi implements HttpApi {
                 .findFirst();
     }
 
-    /** Every user may read all content by its CID. */
+    /** Every user may read all content by its CID. A share link is its own credential, which the handler checks. */
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
-        return opensPublished && handler.isPublished(request, serving)
+        return LinkPath.matches(request) || (opensPublished && handler.isPublished(request, serving))
                 ? Requirement.NONE
                 : Requirement.scoped(Permission.READ);
     }
@@ -190,6 +191,7 @@ public final class GatewayApi implements HttpApi {
 
     @Override
     public void fail(Exchange exchange, int status, String message) {
+        protectLink(exchange);
         // This may run on the selector thread, which must not wait for a client.
         Exchanges.startText(exchange, status, message);
     }
@@ -197,6 +199,7 @@ public final class GatewayApi implements HttpApi {
     private CompletionStage<Void> start(Exchange exchange) {
         String method = exchange.request().method();
         crossOrigin(exchange);
+        protectLink(exchange);
         if (method.equals("OPTIONS")) {
             exchange.header("Allow", METHODS).header("Content-Length", "0");
             return exchange.write(ByteBuffer.allocate(0));
@@ -230,6 +233,12 @@ public final class GatewayApi implements HttpApi {
                 requests.decrementAndGet();
             }
         });
+    }
+
+    private void protectLink(Exchange exchange) {
+        if (LinkPath.matches(exchange.request())) {
+            LinkResponses.protect(exchange, settings.cors());
+        }
     }
 
     /** Sends the CORS headers even without an {@code Origin}, because caches serve one response to all clients. */
@@ -292,10 +301,15 @@ public final class GatewayApi implements HttpApi {
     }
 
     private static void refuse(Exchange exchange, int status, Exception failure) throws IOException {
-        LOG.debug("{} {}", status, exchange.request().path(), failure);
+        String reason = String.valueOf(failure.getMessage());
+        if (LOG.isDebugEnabled()) {
+            // The stack trace repeats the message, which may quote a path with the secret of a link.
+            boolean isClean = Redaction.redact(reason).equals(reason);
+            LOG.debug("{} {}", status, Redaction.redact(exchange.request().path()), isClean ? failure : null);
+        }
         if (exchange.isCommitted()) {
             // Only a broken connection shows the client that the response is incomplete.
-            throw new ClusterException(ErrorCode.INTERNAL, String.valueOf(failure.getMessage()), failure);
+            throw new ClusterException(ErrorCode.INTERNAL, reason, failure);
         }
         if (status == 429 || status == 503) {
             exchange.header("Retry-After", "1");
@@ -304,6 +318,10 @@ public final class GatewayApi implements HttpApi {
             // Caches may keep these without being told to, but a pin, a name or a rule can change at any time.
             exchange.header("Cache-Control", "no-store");
         }
-        Exchanges.sendText(exchange, status, String.valueOf(failure.getMessage()));
+        if (LinkPath.matches(exchange.request())) {
+            LinkResponses.refuse(exchange, status, Redaction.redact(reason));
+        } else {
+            Exchanges.sendText(exchange, status, reason);
+        }
     }
 }

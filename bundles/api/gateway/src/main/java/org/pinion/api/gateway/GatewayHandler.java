@@ -14,7 +14,10 @@
 package org.pinion.api.gateway;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.ContentResponse;
 import org.pinion.api.common.RequestDeadline;
@@ -31,6 +34,7 @@ import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.names.ClusterNames;
+import org.pinion.toolkit.internal.ShareLinks;
 
 /** Takes a request from its host to its content: redirects, names, the denylist and the scope. Thread-safe; blocks. */
 final class GatewayHandler {
@@ -84,6 +88,10 @@ final class GatewayHandler {
     void answer(Exchange exchange, RequestHost host, GatewaySettings settings, RequestDeadline deadline)
             throws IOException {
         Exchange.Request request = exchange.request();
+        if (LinkPath.matches(request)) {
+            answerLink(exchange, host, settings.inClusterScope(), deadline);
+            return;
+        }
         Mount mount = hosts.mount(host, request.path(), settings, deadline);
         if (request.method().equals("PUT") && (mount.isIsolated() || settings.scope() != Scope.ALL)) {
             throw new HttpStatusException(403, "this gateway does not accept IPNS records");
@@ -122,11 +130,57 @@ final class GatewayHandler {
             throw new HttpStatusException(400, "navigator.serviceWorker: registration is not allowed for this scope");
         }
         SiteRoot root = names.resolve(path.parsed());
+        root.check(services.node().denylist(), path.names());
+        Cid cid = root.path().root();
+        Pin pin = settings.scope() == Scope.CLUSTER && !cid.multihash().equals(PROBE)
+                ? requirePin(cid, isOnlyIfCached(request))
+                : null;
         sendContent(
                 exchange,
                 new GatewayRequest.Target(host, mount, path, root, format, deadline.epochSeconds()),
+                pin,
                 settings,
                 deadline);
+    }
+
+    /** The root is the shared CID and not the path to it, so no response has a block or the CID of a parent folder. */
+    private void answerLink(Exchange exchange, RequestHost host, GatewaySettings settings, RequestDeadline deadline)
+            throws IOException {
+        LinkPath link = new LinkPath(exchange.request().path());
+        ShareLinks.Grant grant = services.links().get().verify(link.secret);
+        if (!grant.label().equals(link.label)) {
+            throw new HttpStatusException(
+                    404, "this address is outside of what the link shares, or the link was altered");
+        }
+        ResponseFormat format = ResponseFormat.of(exchange.request());
+        if (format.kind() == ResponseFormat.Kind.IPNS_RECORD) {
+            throw new HttpStatusException(400, "a link has no IPNS record; request another format");
+        }
+        Mount mount = Mount.link(grant);
+        GatewayPath path = GatewayPath.of(mount, link.below);
+        IpfsPath shared = IpfsPath.parse(mount.root());
+        SiteRoot root = new SiteRoot(shared, List.of(grant.source(), shared), Duration.ZERO, null);
+        try {
+            root.check(services.node().denylist(), path.names());
+            sendContent(
+                    exchange,
+                    new GatewayRequest.Target(host, mount, path, root, format, deadline.epochSeconds()),
+                    requireSharedPin(grant),
+                    settings,
+                    deadline);
+        } catch (HttpStatusException e) {
+            // The denylist names the blocked path, which may begin at a parent folder.
+            throw e.status() == 410 ? new HttpStatusException(410, "this content " + Denylist.REFUSAL) : e;
+        }
+    }
+
+    /** A link serves nothing while its content is unpinned, although the blocks stay until the garbage is collected. */
+    private Pin requireSharedPin(ShareLinks.Grant grant) {
+        Pin pin = PinnedContent.rootPin(services.pins().get(), grant.source().root());
+        if (pin == null) {
+            throw new HttpStatusException(404, "the shared content is no longer pinned; ask the sender for a new link");
+        }
+        return pin;
     }
 
     private void checkRouting(Exchange.Request request, GatewaySettings settings, GatewayNames names) {
@@ -154,16 +208,17 @@ final class GatewayHandler {
         }
     }
 
+    /** @param pin the pin that contains the root; null if the scope needs none */
     private void sendContent(
-            Exchange exchange, GatewayRequest.Target target, GatewaySettings settings, RequestDeadline deadline)
+            Exchange exchange,
+            GatewayRequest.Target target,
+            @Nullable Pin pin,
+            GatewaySettings settings,
+            RequestDeadline deadline)
             throws IOException {
         Denylist denylist = services.node().denylist();
-        target.root().check(denylist, target.path().names());
         Cid root = target.root().path().root();
         boolean cachedOnly = isOnlyIfCached(exchange.request());
-        Pin pin = settings.scope() == Scope.CLUSTER && !root.multihash().equals(PROBE)
-                ? requirePin(root, cachedOnly)
-                : null;
         // A response without a body reads no content, so only its lookups show that the blocks are available.
         boolean rereads = cachedOnly
                 || exchange.request().method().equals("HEAD")

@@ -107,6 +107,12 @@ final class GatewayRedirects {
                 (raw.endsWith("/") ? raw.substring(0, raw.length() - 1) : raw + "/") + rawQuery(request));
     }
 
+    /** Adds the trailing slash with a relative URL, which repeats only the last segment of the path. */
+    static void toFolder(Exchange exchange) throws IOException {
+        String raw = rawPath(exchange.request());
+        redirect(exchange, 301, "." + raw.substring(raw.lastIndexOf('/')) + "/" + rawQuery(exchange.request()));
+    }
+
     /** Browsers that have this gateway as their protocol handler for {@code ipfs://} send the whole URI. */
     private static String contentPath(String uri) {
         Matcher parts = IPFS_URI.matcher(uri);

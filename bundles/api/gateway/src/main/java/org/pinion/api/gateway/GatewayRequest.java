@@ -96,7 +96,9 @@ final class GatewayRequest {
     }
 
     void answer() throws IOException {
-        contentLocation(exchange, format);
+        if (!target.mount().isLink()) {
+            contentLocation(exchange, format);
+        }
         try {
             switch (format.kind()) {
                 case RAW -> raw(resolve());
@@ -186,7 +188,7 @@ final class GatewayRequest {
     }
 
     private String lastName() {
-        return names.isEmpty() ? "" : names.get(names.size() - 1);
+        return names.isEmpty() ? target.mount().label() : names.get(names.size() - 1);
     }
 
     /** Gives a format that {@code Accept} selected a URL of its own, under which caches can store it. */
@@ -211,12 +213,9 @@ final class GatewayRequest {
     }
 
     private ContentResponse response(String etag, String cacheControl, @Nullable Instant modified) {
-        // With "public", a shared cache would give the response to clients without the token.
-        String caching =
-                request.header("authorization").isPresent() ? cacheControl.replace("public", "private") : cacheControl;
-        ContentResponse response = new ContentResponse(exchange, etag, caching, modified);
+        ContentResponse response = new ContentResponse(exchange, etag, cacheControl, modified);
         siteHeaders.forEach(response::header);
-        return response.header("Cache-Control", caching)
+        return response.header("Cache-Control", cacheControl)
                 .header("X-Ipfs-Path", path.text().replace('\r', ' ').replace('\n', ' '))
                 .header(
                         "X-Ipfs-Roots",
@@ -399,7 +398,9 @@ final class GatewayRequest {
 
     private boolean redirectedToTrailingSlash() throws IOException {
         boolean missing = !GatewayRedirects.rawPath(request).endsWith("/") && !GatewayHandler.isCacheProbe(request);
-        if (missing) {
+        if (missing && target.mount().isLink()) {
+            GatewayRedirects.toFolder(exchange);
+        } else if (missing) {
             limitCachingOfRedirect();
             GatewayRedirects.toggleTrailingSlash(exchange, path);
         }

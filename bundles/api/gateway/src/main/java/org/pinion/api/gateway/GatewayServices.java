@@ -25,6 +25,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.ShareLinks;
 import org.pinion.toolkit.query.Queries;
 
 /** The services that the gateway uses beside the node's. Each may be absent for a while. */
@@ -38,7 +39,8 @@ record GatewayServices(
         Part<PeerNames> peers,
         Part<NameResolver> resolver,
         Part<LocalNames> localNames,
-        Part<ClusterNames> clusterNames) {
+        Part<ClusterNames> clusterNames,
+        Part<ShareLinks> links) {
     static GatewayServices of(EmbeddedNode node, Parts parts) {
         return new GatewayServices(
                 node,
@@ -50,6 +52,7 @@ record GatewayServices(
                 parts.of(PeerNames.class),
                 parts.of(NameResolver.class),
                 parts.of(LocalNames.class),
-                parts.of(ClusterNames.class));
+                parts.of(ClusterNames.class),
+                parts.of(ShareLinks.class));
     }
 }

@@ -132,6 +132,11 @@ record GatewaySettings(
         return new ClusterException(ErrorCode.BAD_REQUEST, "api.gateway.sites is invalid: " + reason);
     }
 
+    /** These settings for a request that may read only what the cluster pins. */
+    GatewaySettings inClusterScope() {
+        return new GatewaySettings(Scope.CLUSTER, sites, subdomainHosts, dnsLinkHosts, maxRequests, cacheBytes);
+    }
+
     /** Whether the operator has listed a name as the target of a site. */
     boolean listsName(String name) {
         String root = IpfsPath.Namespace.IPNS.prefix() + name + "/";

@@ -32,9 +32,15 @@ final class ListingPage {
 
     /** Writes the page row by row. */
     void write(Cid cid, UnixFsReader reader, OutputStream out) throws IOException {
-        begin(out, "Index of " + path.text(), "Index of " + breadcrumbs());
+        if (mount.isLink()) {
+            String title = "Index of " + mount.label()
+                    + path.text().substring(mount.root().length());
+            begin(out, title, escaped(title));
+        } else {
+            begin(out, "Index of " + path.text(), "Index of " + breadcrumbs());
+        }
         text(out, "<p>" + cid + "</p>\n<table>\n");
-        String here = (mount.isIsolated() ? "" : rootUrl()) + UrlText.path(path.names()) + "/";
+        String here = mount.isLink() ? "./" : (mount.isIsolated() ? "" : rootUrl()) + UrlText.path(path.names()) + "/";
         if (!path.names().isEmpty()) {
             text(out, "<tr><td>" + link(here + "..", "..") + "</td><td></td><td></td></tr>\n");
         }
@@ -71,8 +77,11 @@ final class ListingPage {
         return "<a href=\"" + escaped(url) + "\">" + escaped(label) + "</a>";
     }
 
-    /** A link to a CID. A site's own domain serves no other CID, so there it leads to the CID inspector, as in Kubo. */
+    /** A link to a CID. A site's own domain serves no other CID, so there it leads to the CID inspector, as in Kubo. A share link gets only the text. */
     static String cidLink(Mount mount, Cid cid, String query) {
+        if (mount.isLink()) {
+            return cid.toString();
+        }
         String attributes = mount.links() == null
                 ? "https://cid.ipfs.tech/#" + cid + "\" target=\"_blank\" rel=\"noreferrer noopener"
                 : mount.links() + "/ipfs/" + cid + query;
