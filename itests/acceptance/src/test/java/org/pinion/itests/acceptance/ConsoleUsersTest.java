@@ -239,7 +239,7 @@ class ConsoleUsersTest {
         signIn(admin.create(peer, "alice", "own", "laptop"), "overview");
         browser.awaitText("main", "Nothing is pinned yet");
         browser.complaints();
-        assertThat(shown("nav a")).containsExactly("Pins", "Activity", "Account");
+        assertThat(shown("nav a")).containsExactly("Pins", "Links", "Activity", "Account");
 
         browser.control("Add").click();
         browser.driver()

@@ -42,6 +42,7 @@ import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.start.PendingStart;
+import org.pinion.toolkit.internal.PublicGateway;
 
 /** Serves the console beside the REST API, whenever and wherever that is there. */
 @Component(
@@ -96,6 +97,7 @@ public final class Console {
         all.add(new Route("SignIn", "GET", "/ui/api/sign-in", Route.Access.ANYONE, this::offerSignIn));
         all.addAll(new Pages(new ConsoleFiles(context)).routes());
         this.routes = List.copyOf(all);
+        parts.provide(PublicGateway.class, () -> settings.gateway());
         rest.listen(() -> lane.executeAlways(this::follow));
         new PendingStart("org.pinion.api.webui").during(context, lane, this::follow);
     }

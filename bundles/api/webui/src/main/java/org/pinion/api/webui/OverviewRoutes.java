@@ -22,7 +22,9 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;
@@ -39,6 +41,7 @@ final class OverviewRoutes {
     private final Part<PinTracker> tracker;
     private final Part<FreeSpace> space;
     private final Part<ClusterConfig> config;
+    private final Part<HttpApi> gateway;
     private final Listeners listeners;
     private final Function<Caller, ConsoleSettings.Rules> rules;
     private final History history;
@@ -54,6 +57,7 @@ final class OverviewRoutes {
         this.tracker = parts.of(PinTracker.class);
         this.space = parts.of(FreeSpace.class);
         this.config = parts.of(ClusterConfig.class);
+        this.gateway = parts.of(HttpApi.class, "(component.name=org.pinion.api.gateway)");
         this.listeners = listeners;
         this.rules = rules;
         this.history = history;
@@ -80,6 +84,7 @@ final class OverviewRoutes {
                 out.writeNumberField("queued", tracking.pinQueueSize());
             }
             out.writeStringField("gateway_url", now.gateway());
+            out.writeBooleanField("gateway_needs_token", gatewayNeedsToken());
             out.writeArrayFieldStart("gateways");
             for (HttpListening listening : listeners.all()) {
                 if (listening.api().equals(GATEWAY)) {
@@ -91,6 +96,13 @@ final class OverviewRoutes {
             out.writeEndArray();
             out.writeStringField("obstacle", now.obstacle());
         });
+    }
+
+    private boolean gatewayNeedsToken() {
+        HttpApi api = gateway.now();
+        return api != null
+                && (api.access().authentication() == AccessSettings.Authentication.REQUIRED
+                        || !api.settings().credentials().isEmpty());
     }
 
     private CompletionStage<Void> space(Exchange exchange) {

@@ -25,6 +25,7 @@ import {ownerLinks, ownersWithVersions, versionBadge} from './owners.js';
 import {change, retry, unpin} from './pin-actions.js';
 import {placementOf, visibleMetadata} from './pin-metadata.js';
 import {moodOf, reason, replication} from './pin-row.js';
+import {openByLink} from './share-links.js';
 import {findGateway, openShare} from './share.js';
 import {ago, bytes, isTime, kind, moment, plural, status} from './text.js';
 
@@ -113,11 +114,15 @@ export function pin({root, signal, rest: [cid, ...path], query}) {
       h('section', {class: 'card details-card'}, h('header', null, h('h2', null, 'Details')), facts));
 
   const open = h('a', {class: 'button', target: '_blank', rel: 'noopener noreferrer', hidden: true}, icon('link'), h('span', null, 'Open'));
-  const linkGateway = () => findGateway(signal).then(({url}) => url && Object.assign(open, {href: `${url}/ipfs/${encoded}`, hidden: false}), () => {});
+  const openPrivate = button('Open', {icon: 'link', hidden: true, onclick: () => openByLink(cid)});
+  const linkGateway = () => findGateway(signal).then(({url, needsToken}) => {
+    url && Object.assign(open, {href: `${url}/ipfs/${encoded}`, hidden: needsToken});
+    openPrivate.hidden = !(url && needsToken);
+  }, () => {});
   const pinIt = button('Pin it', {icon: 'pins', kind: 'primary', 'data-needs': 'add', hidden: true, onclick: () => mergePin(encoded, {}).then(refresh, (error) => say(error.message, 'bad'))});
   const retryIt = button('Retry', {icon: 'retry', kind: 'primary', 'data-needs': 'own', hidden: true, onclick: () => retry([current]).then(refresh)});
   const changeIt = button('Change', {icon: 'edit', 'data-needs': 'own', onclick: () => change([current]).then(refresh)});
-  const actions = h('div', {class: 'actions', hidden: true}, retryIt, open,
+  const actions = h('div', {class: 'actions', hidden: true}, retryIt, open, openPrivate,
       button('Share', {icon: 'share', onclick: () => openShare(cid, []).then(linkGateway)}), changeIt,
       button('Unpin', {icon: 'trash', 'data-needs': 'own', onclick: async () => {
         if ((await unpin([current])).length > 0) {

@@ -18,6 +18,7 @@ import {get, post} from './api.js';
 import {button, copy, dialog, h, icon, show} from './dom.js';
 import {encodedPath} from './find.js';
 import {hasRole} from './identity.js';
+import {shareByLink} from './share-links.js';
 
 const LOOPBACK = /^(127\.|localhost$|\[?::1\]?$)/;
 const LISTEN_KEY = 'api.gateway.http_listen_multiaddress';
@@ -29,6 +30,7 @@ const START_CHECK_MILLIS = 250;
  * @typedef {object} Gateway
  * @property {string | null} url null if this browser can reach none
  * @property {boolean} isRunning whether this peer has a gateway, reachable or not
+ * @property {boolean} needsToken whether content opens there only through a share link
  * @property {string} obstacle why the console may not change settings; empty if it may
  */
 
@@ -66,8 +68,8 @@ export function nameUrl(gateway, path) {
  * @returns {Promise<Gateway>}
  */
 export async function findGateway(signal) {
-  const {gateway_url: configured, gateways = [], obstacle} = await get('ui/api/overview', null, signal);
-  return {url: configured || gateways.map(reachableUrl).find(Boolean) || null, isRunning: gateways.length > 0, obstacle};
+  const {gateway_url: configured, gateways = [], gateway_needs_token: needsToken = false, obstacle} = await get('ui/api/overview', null, signal);
+  return {url: configured || gateways.map(reachableUrl).find(Boolean) || null, isRunning: gateways.length > 0, needsToken, obstacle};
 }
 
 /**
@@ -95,6 +97,11 @@ export function openShare(cid, path) {
   const draw = async () => {
     try {
       const gateway = await findGateway();
+      if (gateway.url && gateway.needsToken && box.open) {
+        box.close();
+        shareByLink(cid, path);
+        return;
+      }
       show(web, gateway.url ? webLink(`${gateway.url}/ipfs/${target}`) : await gatewaySetup(gateway, draw));
       web.querySelector('.primary')?.focus();
     } catch (error) {
