@@ -36,6 +36,7 @@ import org.pinion.itests.testkit.RunningNode;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.state.PinState;
@@ -111,6 +112,15 @@ class GatewayLinksTest {
                 .startsWith("attachment; filename=\"notes.txt\"");
         assertThat(RawResponse.get(port, "site.example", LINK + "/notes.txt").body())
                 .isEqualTo("0123456789");
+    }
+
+    @Test
+    void aLinkWorksInAPrivateClusterWithAnyScope() throws Exception {
+        port = NODE.openGateway(Map.of(ClusterConfig.PRIVATE_PROPERTY, true, "scope", "local"));
+
+        assertThat(get("/ipfs/" + notes).status()).isEqualTo(401);
+        assertThat(get("/share/notes.txt").status()).isEqualTo(401);
+        assertThat(get(LINK + "/notes.txt").body()).isEqualTo("0123456789");
     }
 
     @Test

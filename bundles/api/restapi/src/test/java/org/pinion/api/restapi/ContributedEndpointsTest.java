@@ -198,6 +198,21 @@ class ContributedEndpointsTest {
     }
 
     @Test
+    void theProviderOfACommandWithArgumentsMayGiveItSubcommands() throws IOException {
+        contribute(
+                GREET,
+                Endpoint.get("Greeted", "/greeted", "")
+                        .command(EndpointCommand.of("greet ls"))
+                        .json(call -> 1),
+                Endpoint.get("Twin", "/twin", "")
+                        .command(EndpointCommand.of("greet ls"))
+                        .json(call -> 2));
+
+        assertThat(get("/greeted")).isEqualTo("200 1");
+        assertThat(get("/twin")).startsWith("404");
+    }
+
+    @Test
     void anEndpointCannotHideARouteOfAnotherApiOnTheSameAddress() throws IOException {
         Route page = new Route("Page", "GET", "/greetings/{path...}", Replies::empty);
         HttpApi guest = new Guest("webui", api.api.settings(), List.of(page));
