@@ -15,7 +15,7 @@ package org.pinion.cluster.heartbeat;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,9 +27,10 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.PeerClocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.AgreedTime;
 
 /** The time for irreversible actions, which one wrong clock cannot advance. Any thread that may block on the disk. */
-public final class AgreedClock {
+public final class AgreedClock implements AgreedTime {
     private final Executors executors;
     private final MemberSnapshots members;
     private final Part<PeerClocks> clocks;
@@ -55,18 +56,39 @@ public final class AgreedClock {
         return withOffset(offsets -> offsets.stream().reduce(Duration.ZERO, BinaryOperator.maxBy(Duration::compareTo)));
     }
 
+    @Override
+    public Optional<Medians> medians() {
+        Instant now = executors.clock().instant();
+        return offsetsOfOnlinePeers()
+                .or(() -> Optional.of(offsetsOf(otherWriters())).filter(last -> !last.isEmpty()))
+                .map(offsets -> {
+                    // The lower median of the negated offsets is the upper one.
+                    Duration upper = ClockSkew.medianOffset(
+                                    offsets.stream().map(Duration::negated).toList())
+                            .negated();
+                    return new Medians(now.plus(ClockSkew.medianOffset(offsets)), now.plus(upper));
+                });
+    }
+
     private Optional<Instant> withOffset(Function<List<Duration>, Duration> choose) {
         // Read first: if the clock is set after this, the offsets are discarded.
         Instant now = executors.clock().instant();
-        PeerClocks measured = clocks.now();
+        return offsetsOfOnlinePeers().map(choose).map(now::plus);
+    }
+
+    private Optional<List<Duration>> offsetsOfOnlinePeers() {
         Set<PeerId> heard = members.snapshot().othersOnline();
-        List<Duration> offsets = new ArrayList<>();
-        heard.forEach(peer ->
-                (measured == null ? Optional.of(Duration.ZERO) : measured.offset(peer)).ifPresent(offsets::add));
-        if (offsets.isEmpty() && !(heard.isEmpty() && otherWriters().isEmpty())) {
-            return Optional.empty();
-        }
-        return Optional.of(now.plus(choose.apply(offsets)));
+        List<Duration> offsets = offsetsOf(heard);
+        return offsets.isEmpty() && !(heard.isEmpty() && otherWriters().isEmpty())
+                ? Optional.empty()
+                : Optional.of(offsets);
+    }
+
+    private List<Duration> offsetsOf(Collection<PeerId> peers) {
+        PeerClocks measured = clocks.now();
+        return peers.stream()
+                .flatMap(peer -> (measured == null ? Optional.of(Duration.ZERO) : measured.offset(peer)).stream())
+                .toList();
     }
 
     /** The peers of which this one expects to hear. */

@@ -22,6 +22,7 @@ import org.pinion.spi.informer.InformerTrigger;
 import org.pinion.spi.monitor.AlertListener;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.AgreedTime;
 import org.pinion.toolkit.internal.MemberAgreement;
 import org.pinion.toolkit.internal.Members;
 
@@ -60,6 +61,7 @@ public final class HeartbeatModule {
                 AlertListener.class);
         services.add(PeerNames.class, new MemberNames(peer, members));
         services.add(Members.class, MemberSnapshots.of(peer));
+        services.add(AgreedTime.class, new AgreedClock(peer));
         services.add(InformerTrigger.class, informers);
         services.add(ProblemSource.class, new ClockSkew(peer));
         services.add(ProblemSource.class, new FullPeers(peer));

@@ -40,7 +40,6 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.access.Users;
-import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.records.ClusterRecord;
@@ -82,8 +81,7 @@ class LinkLifetimeTest {
             services.put(Users.class, users);
             services.add(EndpointProvider.class, () -> users, Map.of());
             services.put(ContentResolver.class, new RootResolver());
-            var unused = new LinksComponent(
-                    services.context(), peer.get(Secrets.class), peer.process().executors());
+            var unused = new LinksComponent(services.context(), peer.process().executors());
         }
         cluster.run(A_WHILE);
         cluster.peer(0).operator().call("UserAdd", "name=ada");
@@ -218,7 +216,7 @@ class LinkLifetimeTest {
     }
 
     @Test
-    void oneWrongClockNeitherEndsNorExtendsALinkAndAPeerThatHearsNobodyRefuses() {
+    void oneWrongClockNeitherEndsNorExtendsALinkAlsoAtAPeerThatIsCutOff() {
         start(SimulatedCluster.Mode.CRDT, 3);
         Issued link = share(0, ADA, "5m");
         cluster.peer(2).clockOffset = Duration.ofHours(2);
@@ -231,7 +229,23 @@ class LinkLifetimeTest {
 
         cluster.partition(2);
         cluster.run(A_WHILE);
-        assertThat(open(2, link.secret())).startsWith("503 this peer hears no other member");
+        assertThat(open(2, link.secret())).startsWith("410 this link expired");
+
+        cluster.peer(2).clockOffset = Duration.ofHours(-4);
+        cluster.run(A_WHILE);
+        assertThat(open(2, link.secret())).startsWith("503 this peer has heard no other member");
+    }
+
+    @Test
+    void theLastOfTwoPeersServesLinks() {
+        start(SimulatedCluster.Mode.CRDT, 2);
+        Issued link = share(0, ADA, "1h");
+        cluster.run(A_WHILE);
+
+        cluster.partition(1);
+        cluster.run(Duration.ofMinutes(5));
+
+        assertThat(open(1, link.secret())).isEqualTo("report.txt");
     }
 
     @Test

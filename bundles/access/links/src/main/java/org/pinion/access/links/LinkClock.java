@@ -13,73 +13,39 @@
  */
 package org.pinion.access.links;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.monitor.PeerClocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.AgreedTime;
 
-/**
- * The time on which the members agree: the median of the clocks that this peer hears. So a peer whose clock is behind does not serve
- * expired links, and one whose clock is ahead does not prune valid ones. Any thread.
- */
+/** The agreed time, so that a peer whose clock is behind serves no expired link, and one whose clock is ahead prunes no valid one. Any thread. */
 final class LinkClock {
-    private final PeerId self;
     private final InstantSource clock;
-    private final Part<PeerNames> peers;
-    private final Part<PeerClocks> clocks;
+    private final Part<AgreedTime> agreed;
 
-    /** The two medians, which differ only for an even number of clocks. Each decision takes the one that errs on its safe side. */
-    record Reading(Instant earlier, Instant later) {}
-
-    LinkClock(PeerId self, InstantSource clock, Parts parts) {
-        this.self = self;
+    LinkClock(InstantSource clock, Parts parts) {
         this.clock = clock;
-        peers = parts.of(PeerNames.class);
-        clocks = parts.of(PeerClocks.class);
+        agreed = parts.of(AgreedTime.class);
     }
 
-    /** Empty if there are other members and this peer hears none. It would then miss their revocations too. */
-    Optional<Reading> read() {
-        // Read first: if the clock is set after this, the offsets are discarded.
-        Instant now = clock.instant();
-        PeerNames members = peers.get();
-        PeerClocks measured = clocks.now();
-        List<PeerId> others = members.live().stream()
-                .filter(member -> member.writes() && !member.peer().equals(self))
-                .map(PeerNames.Member::peer)
-                .toList();
-        List<Duration> offsets = new ArrayList<>();
-        others.forEach(peer ->
-                (measured == null ? Optional.of(Duration.ZERO) : measured.offset(peer)).ifPresent(offsets::add));
-        if (offsets.isEmpty() && !(others.isEmpty() && members.offline().isEmpty())) {
-            return Optional.empty();
-        }
-        offsets.add(Duration.ZERO);
-        offsets.sort(Comparator.naturalOrder());
-        return Optional.of(new Reading(
-                now.plus(offsets.get((offsets.size() - 1) / 2)), now.plus(offsets.get(offsets.size() / 2))));
+    Optional<AgreedTime.Medians> read() {
+        return agreed.get().medians();
     }
 
-    /** As {@link #read}, for a decision that grants access. */
-    Reading require() {
+    /** For a decision that grants access. */
+    AgreedTime.Medians require() {
         return read().orElseThrow(() -> new ClusterException(
                 ErrorCode.UNAVAILABLE,
-                "this peer hears no other member of its cluster, so it cannot tell whether a link has ended;"
-                        + " try again later, or at another peer"));
+                "this peer has heard no other member since it started or its clock was set, so it cannot tell whether a"
+                        + " link has ended; try again later, or at another peer"));
     }
 
     /** The time for lists, which have to work at a peer that is cut off. */
     Instant estimate() {
-        return read().map(Reading::later).orElseGet(clock::instant);
+        return read().map(AgreedTime.Medians::later).orElseGet(clock::instant);
     }
 }

@@ -23,6 +23,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.AgreedTime;
 import org.pinion.toolkit.internal.ShareLinks;
 
 /** Creates links. Any thread; blocks. */
@@ -45,7 +46,7 @@ final class LinkIssuer {
     NewShareLink issue(String reference, Duration lifetime, Exchange exchange) {
         LinkRow.Owner owner = store.ownerFor(exchange.caller());
         ShareLinks.Grant grant = content.find(reference, exchange.caller());
-        LinkClock.Reading now = clock.require();
+        AgreedTime.Medians now = clock.require();
         Instant created = now.earlier().truncatedTo(ChronoUnit.SECONDS);
         Instant expires = created.plusSeconds(lifetime.toSeconds());
         if (!now.later().isBefore(expires)) {

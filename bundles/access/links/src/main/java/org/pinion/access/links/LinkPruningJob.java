@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.AgreedTime;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
@@ -43,7 +43,7 @@ final class LinkPruningJob {
         this.store = store;
         this.clock = clock;
         job = Job.define("links.prune", JobScope.EVERY_PEER, parts, executors)
-                .needs(store.links.storage(), parts.of(PeerNames.class))
+                .needs(store.links.storage(), parts.of(AgreedTime.class))
                 .build(run -> prune());
     }
 
@@ -52,7 +52,7 @@ final class LinkPruningJob {
     }
 
     private Next prune() {
-        Optional<LinkClock.Reading> now = clock.read();
+        Optional<AgreedTime.Medians> now = clock.read();
         if (now.isEmpty() || store.links.unwritable().isPresent()) {
             return Next.after(INTERVAL);
         }

@@ -21,7 +21,6 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.access.SealedValues;
-import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
@@ -41,9 +40,9 @@ public final class LinksComponent implements ShareLinks, SealedValues, EndpointP
 
     /** The services that it uses need not be available yet. */
     @Activate
-    public LinksComponent(BundleContext context, @Reference Secrets secrets, @Reference Executors executors) {
+    public LinksComponent(BundleContext context, @Reference Executors executors) {
         parts = new Parts(context);
-        module = new Dormant<>(() -> LinksModule.start(secrets.peerId(), parts, executors));
+        module = new Dormant<>(() -> LinksModule.start(parts, executors));
         parts.provide(ShareLinks.class, this);
         parts.provide(SealedValues.class, this);
         parts.provide(EndpointProvider.class, this);

@@ -13,7 +13,6 @@
  */
 package org.pinion.access.links;
 
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
@@ -21,10 +20,10 @@ import org.pinion.spi.part.Parts;
 /** The parts of this bundle that exist once a link is used at this peer. */
 record LinksModule(LinkStore store, SigningKeys keys, LinkClock clock, LinkVerifier verifier, LinkIssuer issuer) {
     /** Prunes until the parts are closed. Never waits. */
-    static LinksModule start(PeerId self, Parts parts, Executors executors) {
+    static LinksModule start(Parts parts, Executors executors) {
         LinkStore store = new LinkStore(parts);
         SigningKeys keys = new SigningKeys(parts);
-        LinkClock clock = new LinkClock(self, executors.clock(), parts);
+        LinkClock clock = new LinkClock(executors.clock(), parts);
         new LinkPruningJob(store, clock, parts, executors).start();
         return new LinksModule(
                 store,
