@@ -30,6 +30,7 @@ import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.Peerstore;
 import org.pinion.spi.config.ClusterSecretStore;
 import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.Secrets;
@@ -59,7 +60,10 @@ class RotationTest {
                         none -> Optional.empty(),
                         "write",
                         secrets -> stored.put(peer.id, (ClusterSecrets) secrets[0])));
-        Host host = stub(Host.class, Map.of("useSecrets", secrets -> null, "connections", none -> List.of()));
+        Peerstore known = peer.get(Host.class).peerstore();
+        Host host = stub(
+                Host.class,
+                Map.of("useSecrets", secrets -> null, "connections", none -> List.of(), "peerstore", none -> known));
         services.remove(Host.class);
         services.add(Host.class, () -> host, Map.of("pinion.host", "cluster"));
         peer.process()
