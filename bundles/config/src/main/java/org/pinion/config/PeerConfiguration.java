@@ -77,8 +77,8 @@ import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.records.ClusterRecords;
-import org.pinion.toolkit.internal.LocalPrivacy;
 
 /**
  * Reads the peer's files at start, offers {@link PeerFolder}, {@link Secrets}, {@link ClusterConfig} and {@link LiveConfig},

@@ -15,9 +15,9 @@ package org.pinion.config.live;
 
 import java.io.IOException;
 import java.util.function.UnaryOperator;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
-import org.pinion.toolkit.internal.LocalPrivacy;
 
 /** Changes the privacy marks through the running configuration, so that the components follow them like any setting. Any thread. */
 public final class RunningPrivacy implements LocalPrivacy {

@@ -41,8 +41,8 @@ import org.pinion.config.schema.SettingKey;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.toolkit.internal.LocalPrivacy;
 
 /** The real configuration layers of a simulated peer, over a service.json with the defaults and without Config Admin. */
 public final class SimulatedConfig {

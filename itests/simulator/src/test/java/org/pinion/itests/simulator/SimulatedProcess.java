@@ -105,11 +105,11 @@ import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.placement.AllocationFilter;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.state.JsonPinText;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
-import org.pinion.toolkit.internal.LocalPrivacy;
 
 /** What runs on a {@link SimulatedPeer} between a start and a kill. It wires the real components as Declarative Services would. */
 public final class SimulatedProcess {

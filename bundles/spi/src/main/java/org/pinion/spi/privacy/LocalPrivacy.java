@@ -11,13 +11,11 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.toolkit.internal;
+package org.pinion.spi.privacy;
 
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.osgi.annotation.versioning.ProviderType;
-import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.privacy.PrivacyMarks;
 
 /** The privacy marks of this peer, which make it private whatever its settings say. Any thread. */
 @ProviderType
@@ -34,7 +32,7 @@ public interface LocalPrivacy {
     /**
      * Changes the marks, and blocks until the components follow them.
      *
-     * @throws ClusterException {@code BAD_REQUEST} if this peer cannot become private, as beside Kubo
+     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} if this peer cannot become private, as beside Kubo
      */
     void change(UnaryOperator<PrivacyMarks> edit);
 
