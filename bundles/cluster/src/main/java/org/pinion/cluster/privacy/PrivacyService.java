@@ -26,8 +26,12 @@ import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.AuditEntry;
+import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.StoreDisks;
 import org.pinion.spi.exec.Lane;
@@ -182,6 +186,17 @@ public final class PrivacyService implements ClusterPrivacy {
                             ? " is now public"
                             : " is now open to all nodes with the swarm key");
             LOG.warn("an administrator has released the privacy marks, so {}", result);
+            AuditLog audit = peer.part(AuditLog.class).now();
+            if (audit != null) {
+                audit.record(new AuditEntry(
+                        Caller.operator("", ""),
+                        "local",
+                        "cluster",
+                        "PrivacyReleased",
+                        ClusterPolicy.PRIVATE_ROW,
+                        200,
+                        result));
+            }
             return Optional.of(result);
         });
     }

@@ -99,7 +99,7 @@ class PrivateContentTest {
         assertThat(ctl(first, "config", "set", "cluster.private", "false"))
                 .contains("the content of 3 pins is now public");
         awaitFetched(first, secret);
-        assertThat(ctl(first, "audit", "ls")).contains("cluster.private");
+        assertThat(ctl(first, "audit", "ls")).contains("PrivacyReleased", "3 pins");
     }
 
     /** The setting came from the policy, which is lost with the index. */
@@ -139,7 +139,9 @@ class PrivateContentTest {
         assertThat(secret.isStoredOn(first)).isTrue();
         assertThat(secret.isStoredOn(keyless)).isFalse();
         assertThat(fetches(keyless, secret)).isFalse();
-        assertThat(keyless.ctlWithInput("mine", "add", "-").err()).contains("nothing was added", "swarm key");
+        Program.Result refused = keyless.ctlWithInput("mine", "add", "-");
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.out() + refused.err()).contains("nothing was added", "swarm key");
     }
 
     private TestPeer peer(String name, Consumer<ObjectNode> change) {

@@ -31,6 +31,7 @@ import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
@@ -104,7 +105,9 @@ public final class AuditComponent implements AuditLog, ProblemSource, FigureSour
     /** The change that switches the log off is its last entry. */
     @Override
     public void record(AuditEntry entry) {
-        if (records(entry.caller()) || entry.target().startsWith("access.audit")) {
+        if (records(entry.caller())
+                || entry.target().startsWith("access.audit")
+                || entry.target().startsWith(ClusterPolicy.PRIVATE_ROW)) {
             jobs.add(entry);
         }
     }
