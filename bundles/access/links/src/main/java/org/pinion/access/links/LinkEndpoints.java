@@ -96,7 +96,10 @@ final class LinkEndpoints {
 
     private static Declaration<LinkEndpoints> revoking() {
         return scoped(Endpoint.delete("ShareRemove", "/shares/{id}", "Revokes a link"))
-                .parameters(Parameter.path("id", "The link's ID, which is also the 16 characters after pinionlink_"))
+                .parameters(Parameter.path(
+                        "id",
+                        ApiSchema.STRING.with("format", "share"),
+                        "The link's ID, which is also the 16 characters after pinionlink_"))
                 .response(Documents.json(CommandResult.class))
                 .command(EndpointCommand.of("share rm", "id")
                         .example("{} 5f0c2a9e71d3b846", "ends the link at all peers")

@@ -63,7 +63,9 @@ public enum Source {
     /** Names of the tables of records. */
     TABLE,
     /** Folders of the peer's disks. */
-    DISK;
+    DISK,
+    /** IDs of share links. */
+    SHARE;
 
     /** The source of an option's values. An option without a format has the source that is usual for its name. */
     public static Source of(Option option) {

@@ -13,7 +13,7 @@
  */
 /** The responses of the routes for the owners of a pin. */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package org.pinion.json.model.owners;
 
