@@ -26,12 +26,17 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.query.PeerNames;
@@ -190,6 +195,30 @@ class RemovalStandsTest {
 
         assertThat(remover.pin(CID)).isPresent();
         assertThat(remover.node.copies).contains(CID);
+    }
+
+    /** The unaware member cannot tell the removed peer's own pin from a member's that it passes on. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void theOperatorsClaimOnAUsersPinStays(boolean isUnpinnedAfterwards) {
+        Cid shared = TrackerFakes.cid(2);
+        Caller ada = Caller.user("ada", Role.OWN, "token ada");
+        remover.as(ada).pin(everywhere(shared));
+        removed = join(remover);
+        removeWhileBothAreOff();
+        returnWithoutTheRemover();
+
+        removed.operator().pin(everywhere(shared));
+        if (isUnpinnedAfterwards) {
+            await(removed.get(Consensus.class).logUnpin(removed.pin(shared).orElseThrow()));
+        }
+        cluster.settle();
+        awaitTheRemover();
+        remover.as(ada).unpin(shared);
+        cluster.settle();
+
+        assertThat(List.of(remover, away)).allMatch(member -> member.node.copies.contains(shared));
     }
 
     @Test

@@ -137,7 +137,7 @@ final class PinRestoration {
             if (source != null) {
                 delta.elements().stream()
                         .filter(put -> !Lineage.of(put).isAmendment())
-                        .forEach(put -> keepIfUnpinned(values, source, put));
+                        .forEach(put -> keepIfLatest(values, source, put));
             } else {
                 // A later move or adjustment may have copied a void pin. It is made again if it is needed.
                 boolean beforeRemovals = accepted.precedesAll(visit.state());
@@ -154,9 +154,9 @@ final class PinRestoration {
     }
 
     /** A key that is among the values has a later change that is not void. */
-    private void keepIfUnpinned(Map<SetKey, Optional<byte[]>> values, PeerId source, Delta.Element put) {
+    private void keepIfLatest(Map<SetKey, Optional<byte[]>> values, PeerId source, Delta.Element put) {
         SetKey key = SetKey.of(put.key());
-        if (!values.containsKey(key) && replica.set().winner(key) == null) {
+        if (!values.containsKey(key)) {
             rows.keepPut(source, key, put.value());
         }
     }
@@ -179,7 +179,7 @@ final class PinRestoration {
         List<PinOperation> puts = new ArrayList<>();
         WriteBatch done = new WriteBatch(Purpose.MAKING_ROOM);
         values.forEach((key, value) -> {
-            value.or(() -> keptPut(key))
+            valueToRestore(key, value)
                     .filter(bytes -> isLost(key, bytes))
                     .ifPresent(bytes -> puts.add(new PinOperation(key, bytes, new CompletableFuture<>())));
             accepted.peers().forEach(source -> rows.unmark(done, source, key));
@@ -194,6 +194,15 @@ final class PinRestoration {
                     pins.nodes().get(pins.nodes().size() - 1).bytes());
         }
         replica.store().write(done, Datastore.Durability.LATER);
+    }
+
+    private Optional<byte[]> valueToRestore(SetKey key, Optional<byte[]> last) {
+        Optional<byte[]> voidPut = keptPut(key);
+        if (last.isEmpty()) {
+            return voidPut.filter(put -> replica.set().winner(key) == null);
+        }
+        return voidPut.map(put -> RestoredValue.of(last.get(), put, replica.codec()))
+                .or(() -> last);
     }
 
     /** A pin that a client of another peer has written since is left alone. One from a snapshot has no node that would tell. */

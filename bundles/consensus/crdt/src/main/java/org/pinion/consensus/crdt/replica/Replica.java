@@ -211,6 +211,10 @@ public final class Replica {
                 Stream.concat(logged.changes.stream(), written.changes.stream()).toList());
     }
 
+    PinCodec codec() {
+        return codec;
+    }
+
     private Written commitGroup(List<PinOperation> group) {
         WriteBatch batch = new WriteBatch();
         DeltaBuilder draft = new DeltaBuilder();
