@@ -18,12 +18,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.cluster.common.Fakes.cid;
 import static org.pinion.cluster.common.Fakes.peer;
 import static org.pinion.cluster.common.Fakes.pin;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
@@ -37,9 +39,11 @@ import org.pinion.spi.cluster.PinsetImport.Progress;
 import org.pinion.spi.cluster.PinsetImport.Wishes;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinText;
+import org.pinion.toolkit.internal.ClusterPrivacy;
 
 class PinsetImporterTest {
     private static final Wishes ADD = new Wishes(false, false, false);
@@ -59,6 +63,8 @@ class PinsetImporterTest {
             fakes.monitor.give("ping", peer(i), 0);
         }
         fakes.services.put(PinText.class, new Saved());
+        fakes.services.put(
+                ClusterPrivacy.class, stub(ClusterPrivacy.class, Map.of("ofContent", none -> Privacy.PUBLIC)));
         fakes.services.put(PinCodec.class, new Texts());
     }
 

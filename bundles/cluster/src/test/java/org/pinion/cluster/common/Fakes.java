@@ -56,6 +56,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethod;
 import org.pinion.spi.rpc.StatusRows;
@@ -150,7 +151,9 @@ public final class Fakes {
                                 "joining",
                                 none -> joining,
                                 "isPrivate",
-                                none -> false)));
+                                none -> false,
+                                "privacy",
+                                none -> Privacy.PUBLIC)));
     }
 
     public static ClusterSettings settings(boolean follower, boolean disableRepinning) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -249,6 +250,7 @@ class LinkLifetimeTest {
     }
 
     @Test
+    @Tag("slow")
     void keysThatWereCreatedConcurrentlySurviveARotationWhichReplacesThem() {
         start(SimulatedCluster.Mode.CRDT, 2);
         cluster.partition(0);
@@ -274,6 +276,7 @@ class LinkLifetimeTest {
     }
 
     @Test
+    @Tag("slow")
     void rowsArePrunedADayAfterTheExpiryAndTheLinkStillSaysThatItHasExpired() {
         start(SimulatedCluster.Mode.CRDT, 1);
         Issued brief = share(0, ADA, "1h");

@@ -101,6 +101,9 @@ final class CredentialWatchTest {
                         case "isRunning" -> {
                             return true;
                         }
+                        case "contains" -> {
+                            return false;
+                        }
                         case "getExecutor" -> {
                             return (Executor) Runnable::run;
                         }
