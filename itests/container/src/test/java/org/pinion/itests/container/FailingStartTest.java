@@ -52,7 +52,8 @@ class FailingStartTest {
         BadBundle bundle = new BadBundle(folder, "sleeper")
                 .activating("Object never = new Object(); synchronized (never) { never.wait(); }");
         try (TestPeer peer = peerWith(bundle, "sleeper")) {
-            peer.with("PINION_JAVA_OPTS", "-Dpinion.activation.timeout=5").startWithoutWaiting();
+            // On a busy machine, other components need several seconds too.
+            peer.with("PINION_JAVA_OPTS", "-Dpinion.activation.timeout=20").startWithoutWaiting();
             assertThat(peer.awaitEnd()).isEqualTo(1);
             assertThat(peer.log()).contains("its activation has not returned for", "sleeper.Odd.<init>");
         }

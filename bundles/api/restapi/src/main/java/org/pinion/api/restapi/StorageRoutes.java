@@ -32,8 +32,10 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -81,7 +83,7 @@ final class StorageRoutes implements AutoCloseable {
                 .tag(Tags.PINION)
                 .permission(Permission.READ)
                 .callerScoped()
-                .parameters(CommonParameters.HASH)
+                .parameters(Parameter.path("hash", ApiSchema.CID, "A CID"))
                 .parameters(WaitParameters.ALL)
                 .response(Documents.lines(StorageReport.class))
                 .rawOf(StorageRoutes::stream));
