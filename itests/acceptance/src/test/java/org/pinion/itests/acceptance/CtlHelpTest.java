@@ -85,10 +85,10 @@ class CtlHelpTest {
         String page = ctl(words + " --help", 0);
         assertThat(page).as(words).contains("\nEXAMPLES:\n").doesNotContain("Contributed by", "Subcommands");
         assertThat(page.lines()).as(words).allMatch(line -> line.length() <= 120);
-        List<String> listed = listed(page);
-        return listed.isEmpty()
-                ? Stream.of(words.strip())
-                : listed.stream().flatMap(word -> commandsBelow(words + " " + word));
+        // A word can be both a command and a group.
+        return Stream.concat(
+                page.contains("\nOPTIONS:\n") ? Stream.of(words.strip()) : Stream.empty(),
+                listed(page).stream().flatMap(word -> commandsBelow(words + " " + word)));
     }
 
     @Test
@@ -122,7 +122,9 @@ class CtlHelpTest {
         assertThat(COMMANDS).allSatisfy(command -> {
             String page = ctl("help " + command.path(), 0);
             List<String> lines = Stream.of(page, top)
-                    .flatMap(text -> text.substring(text.indexOf("\nEXAMPLES:")).lines())
+                    .flatMap(text -> text.substring(text.indexOf("\nEXAMPLES:"))
+                            .lines()
+                            .takeWhile(line -> !line.equals("NAME:")))
                     .filter(line -> line.contains(PROGRAM + command.path()))
                     .map(line -> line.substring(line.indexOf(PROGRAM + command.path()) + PROGRAM.length()))
                     .toList();

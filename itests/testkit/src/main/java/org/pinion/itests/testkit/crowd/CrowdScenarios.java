@@ -245,8 +245,12 @@ public abstract class CrowdScenarios {
         try (CrowdNode node = start(folder.resolve("server"), setup).awaitJoined()) {
             DhtClient provider = new DhtClient(crowd.newClient(), node.address());
             dialFrom(crowd.servers(), node);
-            assertThat(node.connections())
-                    .isGreaterThanOrEqualTo(crowd.servers().size());
+            // A dial completes before the node has registered its connection.
+            Await.until(
+                    "the node has a connection to every server",
+                    Duration.ofSeconds(30),
+                    () -> node.connections() >= crowd.servers().size() ? "" : node.connections() + " connections",
+                    node::log);
             List<Multihash> keys = IntStream.range(0, 70_000)
                     .mapToObj(i -> Content.of("key " + i).root().multihash())
                     .toList();
