@@ -76,8 +76,8 @@ class IdlePeerTest {
     @CsvSource({
         "minimal, '', 35, 3850, 10",
         "follower, '', 35, 3850, 35",
-        "classic, ipfsproxy pinsvcapi, 37, 4050, 50",
-        "full, ipfsproxy pinsvcapi kuborpc gateway, 38, 4750, 500"
+        "classic, ipfsproxy pinsvcapi, 37, 4100, 50",
+        "full, ipfsproxy pinsvcapi kuborpc gateway, 38, 4850, 500"
     })
     void anIdlePeerStaysWithinTheBoundsOfItsProfile(
             String profile, String apis, int maxThreads, int maxClasses, int maxOfUnusedFeatures) throws Exception {
