@@ -88,6 +88,8 @@ class ScrubAndFailedPinsTest {
         } finally {
             Program.signal("CONT", second.pid());
         }
+        // The peer answers before its next ping has arrived, and the scrub asks only the holders that are online.
+        await(cluster, first, "/monitor/metrics/ping", "\"peer\":\"" + second.id());
         cluster.awaitAllPeersSeenBy(first);
         first.ctl("scrub", "start").expectSuccess();
         await(cluster, second, "/scrub?peer=peer0", "\"found\":1,\"repaired\":1,\"unrepairable\":0");
