@@ -163,6 +163,14 @@ class SecretsInLogsTest {
         keep(key);
         succeed("POST", "/names/blog/key", json("key", key));
         assertThat(succeed("POST", "/names/blog/key/export", "")).contains(key);
+        ctl("pin", "add", "--wait", "--name", "note", "bafkqaatine");
+        String link = JSON.readTree(succeed("POST", "/shares?path=note", ""))
+                .path("path")
+                .asText();
+        keep(link.split("/", -1)[2]);
+        assertThat(Rest.send("GET", peer.port("gateway"), link).body()).isEqualTo("hi");
+        Rest.send("GET", peer.port("gateway"), link + "/missing");
+
         succeed("POST", "/config/follower-template", "");
         assertThat(shell("cluster:follower-template")).contains(TestCluster.SECRET);
 
