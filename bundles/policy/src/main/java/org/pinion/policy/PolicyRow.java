@@ -39,14 +39,13 @@ record PolicyRow(String section, Map<String, String> values, Map<String, String>
     /** The row that {@code config set cluster.private false} writes. */
     static final PolicyRow PUBLIC = new PolicyRow("cluster", Map.of("private", "false"), Map.of());
 
-    private static final RowCodec<PolicyRow> CODEC = RowCodec.json(PolicyRow.class);
+    /** {@link #PUBLIC} as it is stored. Encoding it here would load the JSON mapper at every start. */
+    static final String PUBLIC_JSON = "{\"section\":\"cluster\",\"values\":{\"private\":\"false\"},\"sealed\":{}}";
 
     /** It uses the reserve, because a shorter retention frees space. Members of release 0.2.0 would follow a restored {@link #PUBLIC}. */
-    static final Table<PolicyRow> TABLE = Table.of(ClusterPolicy.TABLE, CODEC)
+    static final Table<PolicyRow> TABLE = Table.of(ClusterPolicy.TABLE, RowCodec.json(PolicyRow.class))
             .withPolicy(new TablePolicy(TablePolicy.Restore.REPLACE, true))
-            .withPolicyForValue(
-                    new String(CODEC.encode(PUBLIC), StandardCharsets.UTF_8),
-                    new TablePolicy(TablePolicy.Restore.SKIP, true))
+            .withPolicyForValue(PUBLIC_JSON, new TablePolicy(TablePolicy.Restore.SKIP, true))
             .holdingSealedValues()
             .unreadableAs(key -> UNREADABLE);
 
