@@ -66,6 +66,16 @@ class InvitationStoreTest {
     }
 
     @Test
+    void revokingRemovesOneInvitation() {
+        InvitationStore.Entry kept = store.create(HOUR);
+        InvitationStore.Entry revoked = store.create(HOUR);
+
+        assertThat(store.revoke(revoked.id())).contains(revoked);
+        assertThat(store.revoke(revoked.id())).isEmpty();
+        assertThat(store.open()).containsExactly(kept);
+    }
+
+    @Test
     void aPeerIsAwaitedFromTheUseOfItsInvitationUntilItHasJoined() {
         store.use(store.create(HOUR).id(), peer(1));
         assertThat(List.of(peer(1), peer(2))).filteredOn(store::awaits).containsExactly(peer(1));

@@ -22,6 +22,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +44,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.access.Users;
+import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.records.ClusterRecord;
@@ -171,6 +175,38 @@ class LinkLifetimeTest {
     }
 
     @Test
+    void aRecordUnderAnotherIdDoesNotEscapeItsRevocation() {
+        start(SimulatedCluster.Mode.CRDT, 1);
+        Issued link = share(0, ADA, "1h");
+        write("links", "0".repeat(16), new String(rows("links").get(0).value(), StandardCharsets.UTF_8));
+
+        assertThatThrownBy(() -> cluster.peer(0).as(ADA).call("ShareRemove", "id=" + "0".repeat(16)))
+                .hasMessageContaining("you have no link");
+        assertThat(open(0, link.secret())).isEqualTo("report.txt");
+    }
+
+    @Test
+    void aPeerThatIsStillJoiningServesNoLink() {
+        start(SimulatedCluster.Mode.CRDT, 1);
+        Issued link = share(0, ADA, "1h");
+        TestServices services = cluster.peer(0).process().services;
+        services.remove(JoinState.class);
+        services.put(JoinState.class, new JoinState() {
+            @Override
+            public Optional<String> waiting() {
+                return Optional.of(JoinState.OPENING);
+            }
+
+            @Override
+            public CompletionStage<Void> joined() {
+                return new CompletableFuture<>();
+            }
+        });
+
+        assertThat(open(0, link.secret())).startsWith("503 this peer does not have the records");
+    }
+
+    @Test
     void aMissingKeyOrTableOfUsersAllowsNothing() {
         start(SimulatedCluster.Mode.CRDT, 1);
         Issued link = share(0, ADA, "1h");
@@ -276,7 +312,6 @@ class LinkLifetimeTest {
     }
 
     @Test
-    @Tag("slow")
     void rowsArePrunedADayAfterTheExpiryAndTheLinkStillSaysThatItHasExpired() {
         start(SimulatedCluster.Mode.CRDT, 1);
         Issued brief = share(0, ADA, "1h");

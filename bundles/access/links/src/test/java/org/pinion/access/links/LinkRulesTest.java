@@ -53,6 +53,15 @@ class LinkRulesTest {
         assertThat(Redaction.redact("GET /share/" + secret + " 200")).isEqualTo("GET /share/*** 200");
     }
 
+    @Test
+    void idsAndKeysAreRandom() {
+        assertThat(Stream.generate(LinkSecret::newId).limit(100))
+                .doesNotHaveDuplicates()
+                .allMatch(LinkSecret::isId);
+        assertThat(LinkSecret.randomBytes(32)).isNotEqualTo(LinkSecret.randomBytes(32));
+        assertThat(LinkSecret.isId(LinkSecret.of(link("ada"), KEY))).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource({"7d, PT168H", "1d12h, PT36H", "90s, PT90S", "365d, PT8760H"})
     void aLifetimeMayHaveDays(String text, Duration lifetime) {

@@ -39,6 +39,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 
@@ -66,7 +67,8 @@ final class CredentialWatchTest {
         Map<String, List<String>> headers = Map.of("authorization", List.of("Bearer " + "t".repeat(40)));
         Exchange.Request request =
                 new Exchange.Request("POST", "/add", Map.of(), Map.of(), headers, "/add", "127.0.0.1");
-        JettyExchange exchange = new JettyExchange(request, jetty(Request.class), jetty(Response.class));
+        JettyExchange exchange = new JettyExchange(
+                request, jetty(Request.class), jetty(Response.class), MemoryBudget.UNLIMITED, Exchange.Request::remote);
         exchange.caller(ADA, null);
         exchange.onStop(() -> ended.add("handler"));
         new CredentialWatch(() -> guard).add(exchange, request, jetty(Components.class));
