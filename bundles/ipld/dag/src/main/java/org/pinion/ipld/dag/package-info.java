@@ -16,7 +16,7 @@
  * Malformed bytes are an {@link java.lang.IllegalArgumentException} that says what is wrong.
  */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 @NullMarked
 package org.pinion.ipld.dag;
 

@@ -21,10 +21,10 @@ import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 
 /**
- * Writes a tar archive; long names get a pax header. An archive that is closed without {@link #finish} is truncated, so
+ * Writes a tar archive; long names get a pax header. An archive that ends with {@link #abort} is truncated, so
  * that every reader reports an error. For one thread.
  */
-final class TarWriter implements AutoCloseable {
+final class TarWriter {
     private static final int BLOCK_BYTES = 512;
     private static final int MAX_NAME_BYTES = 100;
     private static final long MAX_OCTAL_SIZE = 077777777777L;
@@ -32,7 +32,6 @@ final class TarWriter implements AutoCloseable {
     private final OutputStream out;
     private final long now;
     private boolean complete = true;
-    private boolean finished;
 
     /** @param now seconds since 1970: the time of entries without a modification time */
     TarWriter(OutputStream out, long now) {
@@ -156,16 +155,21 @@ final class TarWriter implements AutoCloseable {
 
     /** Writes the end marker, after the last entry. */
     void finish() throws IOException {
-        finished = true;
+
         out.write(new byte[2 * BLOCK_BYTES]);
     }
 
-    /** Leaves the stream open. */
-    @Override
-    public void close() throws IOException {
-        if (complete && !finished) {
-            // Readers accept an archive that stops between two entries, but not a header without its content.
-            header("PaxHeaders.0/incomplete", 'x', BLOCK_BYTES, "", new Attributes(0, 0));
+    /** Ends a failed archive; a failure of this write is added to the first one as suppressed. */
+    void abort(Exception failure) {
+        try {
+            if (complete) {
+                // Readers accept an archive that stops between two entries, but not a header without its content.
+                header("PaxHeaders.0/incomplete", 'x', BLOCK_BYTES, "", new Attributes(0, 0));
+            }
+        } catch (IOException | RuntimeException unwritable) {
+            if (!unwritable.equals(failure)) {
+                failure.addSuppressed(unwritable);
+            }
         }
     }
 }

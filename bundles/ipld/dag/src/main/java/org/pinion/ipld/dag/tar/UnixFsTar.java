@@ -15,7 +15,12 @@ package org.pinion.ipld.dag.tar;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.dag.unixfs.DirectoryEntry;
+import org.pinion.ipld.dag.unixfs.DirectoryIterator;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.multiformats.Cid;
@@ -28,6 +33,23 @@ public final class UnixFsTar {
     private final UnixFsReader reader;
     private final TarWriter tar;
     private final TarPaths paths;
+    private final Deque<OpenDirectory> directories = new ArrayDeque<>();
+
+    /** Writes the rest of the current file; null between files. */
+    private @Nullable StepwiseTask file;
+
+    private static final class OpenDirectory {
+        final Cid cid;
+        final String name;
+        final DirectoryIterator entries;
+        int count;
+
+        OpenDirectory(Cid cid, String name, DirectoryIterator entries) {
+            this.cid = cid;
+            this.name = name;
+            this.entries = entries;
+        }
+    }
 
     private UnixFsTar(UnixFsReader reader, TarWriter tar, TarPaths paths) {
         this.reader = reader;
@@ -55,23 +77,51 @@ public final class UnixFsTar {
      */
     public static void write(UnixFsReader reader, Cid root, String name, OutputStream out, long nowSeconds)
             throws IOException {
-        try (TarWriter tar = new TarWriter(out, nowSeconds)) {
-            new UnixFsTar(reader, tar, new TarPaths(name)).add(root, name, 0);
-            tar.finish();
-        }
+        writeStepwise(reader, root, name, out, nowSeconds).finish();
     }
 
-    private void add(Cid cid, String name, int depth) throws IOException {
-        if (depth > MAX_DEPTH) {
+    /** As {@link #write}, with a step for each entry and each block of a file. */
+    public static StepwiseTask writeStepwise(
+            UnixFsReader reader, Cid root, String name, OutputStream out, long nowSeconds) {
+        TarWriter tar = new TarWriter(out, nowSeconds);
+        UnixFsTar archive = new UnixFsTar(reader, tar, new TarPaths(name));
+        return StepwiseTask.of(() -> archive.add(root, name))
+                .andThen(() -> archive::step)
+                .onFailure(tar::abort);
+    }
+
+    private boolean step() throws IOException {
+        StepwiseTask current = file;
+        if (current != null) {
+            file = current.step() ? current : null;
+            return true;
+        }
+        OpenDirectory directory = directories.peek();
+        if (directory == null) {
+            tar.finish();
+            return false;
+        }
+        DirectoryEntry entry = directory.entries.next();
+        if (entry == null) {
+            directories.pop();
+        } else if (++directory.count > MAX_DIRECTORY_ENTRIES) {
+            throw new IOException(
+                    "directory " + directory.cid + " has more than " + MAX_DIRECTORY_ENTRIES + " entries");
+        } else {
+            add(entry.cid(), paths.resolve(directory.name, entry.name()));
+        }
+        return true;
+    }
+
+    private void add(Cid cid, String name) throws IOException {
+        if (directories.size() > MAX_DEPTH) {
             throw new IOException("directory " + name + " is deeper than " + MAX_DEPTH + " levels");
         }
         UnixFsStat stat = reader.stat(cid);
         switch (stat.type()) {
             case DIRECTORY, HAMT_SHARD -> {
                 tar.directory(name, stat);
-                for (DirectoryEntry entry : reader.list(cid, MAX_DIRECTORY_ENTRIES)) {
-                    add(entry.cid(), paths.resolve(name, entry.name()), depth + 1);
-                }
+                directories.push(new OpenDirectory(cid, name, reader.entries(cid)));
             }
             case SYMLINK -> {
                 tar.link(name, reader.symlinkTarget(cid), stat);
@@ -79,8 +129,8 @@ public final class UnixFsTar {
             }
             case RAW, FILE, METADATA -> {
                 tar.file(name, stat.fileBytes(), stat);
-                reader.copy(cid, 0, stat.fileBytes(), tar.content());
-                tar.endFile(stat.fileBytes());
+                file = reader.copyStepwise(cid, 0, stat.fileBytes(), tar.content())
+                        .andThen(() -> StepwiseTask.of(() -> tar.endFile(stat.fileBytes())));
             }
         }
     }

@@ -13,7 +13,7 @@
  */
 /** Export of UnixFS files and directories as tar archives that are safe to extract. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.ipld.dag.tar;
 

@@ -154,16 +154,15 @@ final class FileStream extends InputStream {
         return count;
     }
 
-    /** Writes at most {@code limit} bytes straight from the blocks, and returns their number. */
-    long writeTo(OutputStream out, long limit) throws IOException {
-        long written = 0;
-        while (written < limit && fill()) {
-            int count = (int) Math.min(limit - written, end - at);
-            out.write(current, at, count);
-            at += count;
-            written += count;
+    /** Writes at most {@code limit} bytes straight from the next block, and returns their number; 0 at the end of the file. */
+    int writeBlock(OutputStream out, long limit) throws IOException {
+        if (!fill()) {
+            return 0;
         }
-        return written;
+        int count = (int) Math.min(limit, end - at);
+        out.write(current, at, count);
+        at += count;
+        return count;
     }
 
     /** Passes over whole subtrees without getting them. */

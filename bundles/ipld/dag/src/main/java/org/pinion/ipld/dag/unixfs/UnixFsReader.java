@@ -22,6 +22,7 @@ import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.PbLink;
+import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -90,13 +91,29 @@ public final class UnixFsReader {
      * @throws IOException also if the file ends before the range does
      */
     public void copy(Cid file, long offsetBytes, long lengthBytes, OutputStream out) throws IOException {
+        copyStepwise(file, offsetBytes, lengthBytes, out).finish();
+    }
+
+    /** As {@link #copy}, with a step for each block. The stream gets the blocks' own arrays, which never change. */
+    public StepwiseTask copyStepwise(Cid file, long offsetBytes, long lengthBytes, OutputStream out)
+            throws IOException {
         if (lengthBytes <= 0) {
-            return;
+            return StepwiseTask.NONE;
         }
-        long left = lengthBytes - stream(file, offsetBytes).writeTo(out, lengthBytes);
-        if (left > 0) {
-            throw new IOException("file " + file + " ends " + left + " bytes too early");
-        }
+        FileStream content = stream(file, offsetBytes);
+        return new StepwiseTask() {
+            private long left = lengthBytes;
+
+            @Override
+            public boolean step() throws IOException {
+                int count = content.writeBlock(out, left);
+                if (count == 0) {
+                    throw new IOException("file " + file + " ends " + left + " bytes too early");
+                }
+                left -= count;
+                return left > 0;
+            }
+        };
     }
 
     /** Returns the target of a symbolic link as it is stored, which need not be UTF-8 and may be empty. */

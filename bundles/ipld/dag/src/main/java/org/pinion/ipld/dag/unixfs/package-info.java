@@ -16,7 +16,7 @@
  * thread, has no I/O of its own, and keeps memory flat whatever the size of a file.
  */
 @Export
-@Version("1.5.0")
+@Version("1.6.0")
 @NullMarked
 package org.pinion.ipld.dag.unixfs;
 

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagLinks;
+import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -54,14 +55,27 @@ public final class DagWalker {
      * @throws DagWalkException if the DAG exceeds a limit or the links of a block cannot be decoded
      */
     public void walk(Cid root, Visitor visitor) throws IOException {
+        walkStepwise(root, visitor).finish();
+    }
+
+    /** As {@link #walk}, with a step for each link. */
+    public StepwiseTask walkStepwise(Cid root, Visitor visitor) {
         DagTraversal<DagStep> traversal = DagTraversal.inMemory();
-        for (DagStep step = new DagStep(root, -1, 0); step != null; step = traversal.next()) {
-            if (filter.test(step.cid())) {
-                byte[] data = blocks.get(step.cid());
-                visitor.block(step.cid(), data);
-                traversal.enter(step, step.children(links(step.cid(), data)));
+        return new StepwiseTask() {
+            private DagStep link = new DagStep(root, -1, 0);
+
+            @Override
+            public boolean step() throws IOException {
+                if (filter.test(link.cid())) {
+                    byte[] data = blocks.get(link.cid());
+                    visitor.block(link.cid(), data);
+                    traversal.enter(link, link.children(links(link.cid(), data)));
+                }
+                DagStep next = traversal.next();
+                link = next == null ? link : next;
+                return next != null;
             }
-        }
+        };
     }
 
     /**

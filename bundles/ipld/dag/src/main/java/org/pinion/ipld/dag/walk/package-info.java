@@ -13,7 +13,7 @@
  */
 /** Depth-first traversal of DAGs of any codec in bounded memory. Everything runs on the caller's thread. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.ipld.dag.walk;
 

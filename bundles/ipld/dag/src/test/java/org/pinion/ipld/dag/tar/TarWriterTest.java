@@ -28,12 +28,11 @@ class TarWriterTest {
     @Test
     void longNamesGetAPaxHeader() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (TarWriter tar = new TarWriter(bytes, 1_700_000_000)) {
-            tar.file("x".repeat(200), 1, new UnixFsStat(UnixFsType.FILE, 1, 1, 0, 0640, new UnixFsNode.Mtime(-5, 0)));
-            tar.content().write('y');
-            tar.endFile(1);
-            tar.finish();
-        }
+        TarWriter tar = new TarWriter(bytes, 1_700_000_000);
+        tar.file("x".repeat(200), 1, new UnixFsStat(UnixFsType.FILE, 1, 1, 0, 0640, new UnixFsNode.Mtime(-5, 0)));
+        tar.content().write('y');
+        tar.endFile(1);
+        tar.finish();
         String text = bytes.toString(StandardCharsets.ISO_8859_1);
         assertThat(text)
                 .contains("210 path=" + "x".repeat(200) + "\n")
