@@ -107,7 +107,7 @@ size() {
 
 # size_peer [ROOT]
 size_peer() {
-    local cores memory heap='' initial_heap=0 collector='' base buffers
+    local cores memory heap='' initial_heap=0 collector='' base buffers files
     measure_machine "${1:-}"
     apply_settings
     if [ -z "$heap" ]; then
@@ -140,4 +140,9 @@ size_peer() {
     # Each of these threads holds blocks, so a small heap limits them too.
     size hash_threads 1 'cores / 2' 'heap < 512 ? 1 : 16'
     size bitswap_workers 4 cores 'heap < 512 ? 4 : 32'
+    size transfer_mib 32 'heap / 2' 4096
+    # Java raises its limit of open files to the hard one. The datastore and the other listeners need a part of them.
+    files=$(ulimit -Hn)
+    [[ $files == [1-9]* ]] || files=1048576
+    size http_connections 2048 'heap * 64' 'files < 4096 ? 2048 : files / 2'
 }

@@ -28,6 +28,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.adder.Ports.Route;
+import org.pinion.common.FolderMemory;
 import org.pinion.common.PeerSize;
 import org.pinion.common.Waits;
 import org.pinion.common.upload.UploadParams;
@@ -55,6 +56,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
@@ -95,11 +97,13 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     private final Guards guards;
     private final Workers hashers;
     private final HashPool hashes;
+    private final MemoryBudget memory;
 
     /** Adds as this peer. */
     @Activate
     public ClusterAdder(BundleContext context, @Reference Secrets secrets, @Reference Executors executors) {
         self = secrets.peerId();
+        memory = executors.memory();
         parts = new Parts(context);
         pinset = parts.of(Pinset.class);
         members = parts.of(Members.class);
@@ -201,17 +205,18 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         LastLine lines = new LastLine(output);
         SizeLimit limit = guards.sizeLimit();
         SizeRecorder recorder = sizes.now();
-        try (MeteredSession session = new MeteredSession(
-                params.shard()
-                        ? new ShardedSession(ports, options, !params.noPin(), lines)
-                        : new PlainSession(ports, options, params),
-                limit,
-                params,
-                target::receive)) {
+        try (FolderMemory entries = new FolderMemory(memory);
+                MeteredSession session = new MeteredSession(
+                        params.shard()
+                                ? new ShardedSession(ports, options, !params.noPin(), lines)
+                                : new PlainSession(ports, options, params),
+                        limit,
+                        params,
+                        target::receive)) {
             Session checked = DenylistSession.of(session, guards.denylist());
             Roots builder = params.format().equals("car")
                     ? new CarRoots(params, checked, lines, this::isHere, elsewhere)
-                    : new FileRoots(params, checked, lines, elsewhere.blocks(), hashes);
+                    : new FileRoots(params, checked, lines, elsewhere.blocks(), hashes, entries);
             List<Cid> roots = builder.of(source);
             direct.set(builder instanceof CarRoots car && car.isDirect());
             rootSizes.putAll(session.sizes(roots));

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.FolderMemory;
 import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.dag.DagRoot;
 import org.pinion.ipld.dag.HashPool;
@@ -45,14 +46,13 @@ import org.pinion.spi.part.Part;
  * Folders are made when their last entry has come, children before parents. For one add.
  */
 final class FileRoots implements Roots {
-    private static final int ENTRY_BYTES = 250;
-    private static final long MAX_TREE_BYTES = Runtime.getRuntime().maxMemory() / 3;
 
     private final AddParams params;
     private final ImportOptions options;
     private final Session session;
     private final AddOutput output;
     private final HashPool hashes;
+    private final FolderMemory memory;
     private final @Nullable UploadedFiles uploaded;
     private final List<Cid> roots = new ArrayList<>();
     /** Folders at the top by name, also finished ones: a part that comes late still finds its folder. */
@@ -63,9 +63,15 @@ final class FileRoots implements Roots {
 
     private @Nullable String open;
     private boolean treeBegun;
-    private long treeBytes;
 
-    FileRoots(AddParams params, Session session, AddOutput output, Part<IpfsBlocks> network, HashPool hashes) {
+    FileRoots(
+            AddParams params,
+            Session session,
+            AddOutput output,
+            Part<IpfsBlocks> network,
+            HashPool hashes,
+            FolderMemory memory) {
+        this.memory = memory;
         this.hashes = hashes;
         this.params = params;
         this.session = session;
@@ -108,7 +114,7 @@ final class FileRoots implements Roots {
             closeFolder();
         }
         if (slash < 0 && entry.kind() != Kind.FOLDER) {
-            countEntry(entry.path());
+            memory.add(entry.path());
             DagRoot root = build(entry, "");
             if (session.takesTreeBlocks()) {
                 beginTree();
@@ -135,13 +141,13 @@ final class FileRoots implements Roots {
             if (path.isEmpty()) {
                 tree.putDirectory("", attributes(entry));
             } else {
-                countEntry(path);
+                memory.add(path);
                 beginTree();
                 tree.putDirectory(path, attributes(entry));
             }
             return;
         }
-        countEntry(path);
+        memory.add(path);
         DagRoot root = build(entry, path);
         beginTree();
         // content without a name is found under its CID
@@ -154,17 +160,6 @@ final class FileRoots implements Roots {
         if (session.takesTreeBlocks() && !treeBegun) {
             treeBegun = true;
             new DirectoryTree(options).build(session, (path, directory) -> {});
-        }
-    }
-
-    private void countEntry(String path) {
-        treeBytes += ENTRY_BYTES + 2L * path.length();
-        if (treeBytes > MAX_TREE_BYTES) {
-            throw new ClusterException(
-                    ErrorCode.TOO_LARGE,
-                    "the entries of one add need more than " + MAX_TREE_BYTES
-                            + " bytes of memory, a third of the heap; add them in parts, or raise -Xmx in"
-                            + " PINION_JAVA_OPTS");
         }
     }
 

@@ -13,11 +13,15 @@
  */
 package org.pinion.client;
 
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
 /** An API answered with an error, or could not be reached. */
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int code;
+    private @Nullable Duration retryDelay;
 
     /**
      * An error.
@@ -33,6 +37,17 @@ public final class ApiException extends RuntimeException {
     public ApiException(String message, Throwable cause) {
         super(message, cause);
         this.code = 0;
+    }
+
+    /** Marks the refusal of a request that had no effect; null for any other failure. */
+    ApiException withRetryDelay(@Nullable Duration delay) {
+        retryDelay = delay;
+        return this;
+    }
+
+    @Nullable
+    Duration retryDelay() {
+        return retryDelay;
     }
 
     /** The HTTP status; 0 = no usable answer. */

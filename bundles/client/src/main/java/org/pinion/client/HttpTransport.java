@@ -81,6 +81,10 @@ final class HttpTransport implements AutoCloseable {
         Body NONE = connection -> {};
 
         void send(HttpConnection connection) throws IOException;
+
+        default boolean isRepeatable() {
+            return true;
+        }
     }
 
     Offsets offsets() {
@@ -182,11 +186,19 @@ final class HttpTransport implements AutoCloseable {
         // an idle connection may turn out to be closed when a part of the source is gone already
         connections.dropIdle();
         Map<String, String> head = body.headers(headers);
-        Body started = connection -> {
-            if (!body.start()) {
-                throw new IOException("what was sent before cannot be read again");
+        Body started = new Body() {
+            @Override
+            public void send(HttpConnection connection) throws IOException {
+                if (!body.start()) {
+                    throw new IOException("what was sent before cannot be read again");
+                }
+                sender.execute(() -> body.run(connection));
             }
-            sender.execute(() -> body.run(connection));
+
+            @Override
+            public boolean isRepeatable() {
+                return !body.isStarted();
+            }
         };
         try {
             return new DocumentCursor<>(send("POST", target, head, started), reader, body);
@@ -268,8 +280,22 @@ final class HttpTransport implements AutoCloseable {
 
     /** Sends a request, follows where servers send it on to, and reads the head of the answer. */
     private HttpExchange send(String method, String target, Map<String, String> head, Body body) {
-        HttpExchange exchange = first(method, prefix -> prefix + target, head, body);
-        return exchange.location(method).isEmpty() ? exchange : follow(exchange, method, head, body);
+        OverloadRetries retries = retries();
+        while (true) {
+            try {
+                HttpExchange exchange = first(method, prefix -> prefix + target, head, body);
+                return exchange.location(method).isEmpty() ? exchange : follow(exchange, method, head, body);
+            } catch (ApiException e) {
+                if (!body.isRepeatable() || !retries.awaitRetry(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** The retries of a request that begins now. */
+    OverloadRetries retries() {
+        return new OverloadRetries(settings.timeout());
     }
 
     private HttpExchange follow(HttpExchange moved, String method, Map<String, String> head, Body body) {
@@ -393,7 +419,7 @@ final class HttpTransport implements AutoCloseable {
             asked = true;
             if ((answer.status() < 200 || answer.status() > 299) && !Redirect.is(answer, method)) {
                 try (exchange) {
-                    throw failure(answer);
+                    throw failure(answer).withRetryDelay(OverloadRetries.requestedDelay(answer));
                 }
             }
             return exchange;

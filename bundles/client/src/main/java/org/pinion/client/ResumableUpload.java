@@ -15,6 +15,8 @@ package org.pinion.client;
 
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -79,6 +81,34 @@ final class ResumableUpload {
     /** Uploads any source. Only a large {@link FileTree} is sent incrementally, and only to a peer that looks blocks up. */
     static void run(HttpTransport http, AddSource source, AddParams params, Request request, AddOutput output)
             throws IOException {
+        // A proxy takes the body before the peer has refused the request, so it has to be read again.
+        boolean isRereadable = source instanceof FileTree files
+                && files.isUnread()
+                && files.files().stream().allMatch(ResumableUpload::isRereadable);
+        OverloadRetries retries = http.retries();
+        for (AddSource attempt = source; ; attempt = ((FileTree) source).reopen()) {
+            try {
+                runOnce(http, attempt, params, request, output);
+                return;
+            } catch (ApiException e) {
+                if (!isRereadable || !retries.awaitRetry(e)) {
+                    throw e;
+                }
+            } finally {
+                if (attempt != source) {
+                    ((FileTree) attempt).close();
+                }
+            }
+        }
+    }
+
+    private static boolean isRereadable(Path file) {
+        return Files.isRegularFile(file) || Files.isDirectory(file);
+    }
+
+    private static void runOnce(
+            HttpTransport http, AddSource source, AddParams params, Request request, AddOutput output)
+            throws IOException {
         if (source instanceof FileTree files) {
             try (UploadPlan plan = UploadPlan.of(files, params, http.endpoints())) {
                 if (plan != null && new ResumableUpload(http, request, plan, files.options()).tryRun(params, output)) {
@@ -113,6 +143,9 @@ final class ResumableUpload {
                 return true;
             } catch (ApiException e) {
                 progress.isOver = true;
+                if (e.retryDelay() != null) {
+                    throw e;
+                }
                 if (progress.bytes.get() > furthest) {
                     furthest = progress.bytes.get();
                     stuckSinceNanos = System.nanoTime();

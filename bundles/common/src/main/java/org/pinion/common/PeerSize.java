@@ -35,7 +35,11 @@ public enum PeerSize {
     /** The threads that hash the blocks of adds. With 1, each add hashes on its own thread. */
     HASH_THREADS(1),
     /** The threads that read, verify and store blocks for Bitswap. */
-    BITSWAP_WORKERS(4);
+    BITSWAP_WORKERS(4),
+    /** The budget for the buffers of all transfers, in MiB. */
+    TRANSFER_MIB(128),
+    /** The connections of each HTTP API, beyond which it closes the least active ones. */
+    HTTP_CONNECTIONS(2048);
 
     private static final String PREFIX = "pinion.size.";
 

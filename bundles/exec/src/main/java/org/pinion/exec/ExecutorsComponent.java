@@ -22,19 +22,24 @@ import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
+import org.pinion.common.PeerSize;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.exec.Workload;
 import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.observations.Figure;
+import org.pinion.spi.observations.FigureSource;
 
 /** Executors on the JDK's threads and clocks. */
-@Component(service = {Executors.class, Workloads.class})
-public final class ExecutorsComponent implements Executors, Workloads, AutoCloseable {
+@Component(service = {Executors.class, Workloads.class, FigureSource.class})
+public final class ExecutorsComponent implements Executors, Workloads, FigureSource, AutoCloseable {
     private static final long KEEP_ALIVE_SECONDS = 20;
 
     private final Pools pools = new Pools();
     private final ScheduledThreadPoolExecutor timers;
+    private final FairMemoryBudget memory;
 
     /** For OSGi and {@link java.util.ServiceLoader}. The thread of all timers is made with the first one. */
     @Activate
@@ -43,6 +48,7 @@ public final class ExecutorsComponent implements Executors, Workloads, AutoClose
         timers.setRemoveOnCancelPolicy(true);
         timers.setKeepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
         timers.allowCoreThreadTimeOut(true);
+        memory = new FairMemoryBudget((long) PeerSize.TRANSFER_MIB.value() << 20, timers);
     }
 
     @Override
@@ -60,6 +66,16 @@ public final class ExecutorsComponent implements Executors, Workloads, AutoClose
                     + maxThreads + ", " + maxQueued);
         }
         return new WorkerPool(name, maxThreads, maxQueued, pools);
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
+    }
+
+    @Override
+    public List<Figure> figures() {
+        return memory.figures();
     }
 
     @Override

@@ -88,6 +88,11 @@ public final class FileTree implements AddSource, AutoCloseable {
         return new FileWalk(files, selection, leftOut -> {});
     }
 
+    /** A new source of the same files, for another attempt. */
+    public FileTree reopen() throws IOException {
+        return new FileTree(files, selection, options);
+    }
+
     /** Whether {@link #next} has not been called. */
     public boolean isUnread() {
         return walk == null;

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.spi.http.OverloadHeaders;
 
 /**
  * The body of a request, from a source that can be read only once. {@link #run} is for the sender's thread; the other
@@ -61,7 +62,13 @@ public abstract class StreamedBody {
         all.put("Transfer-Encoding", "chunked");
         // a source that can be read only once must not be consumed by a request that is refused or redirected
         all.put("Expect", "100-continue");
+        all.put("Prefer", OverloadHeaders.PREFER_PROCESSING);
         return all;
+    }
+
+    /** Whether the source has been taken. */
+    public final boolean isStarted() {
+        return started;
     }
 
     /** Takes the source; false = it was taken before. */

@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 
@@ -53,6 +54,7 @@ public final class Endpoint {
     private final String tag;
     private final Permission permission;
     private final boolean callerScoped;
+    private final boolean isLongList;
     private final @Nullable Sensitivity sensitivity;
     private final List<Parameter> parameters;
     private final Payload request;
@@ -70,6 +72,7 @@ public final class Endpoint {
         this.tag = builder.tag;
         this.permission = builder.permission;
         this.callerScoped = builder.callerScoped;
+        this.isLongList = builder.isLongList;
         this.sensitivity = builder.sensitivity;
         this.parameters = List.copyOf(builder.parameters);
         this.request = builder.request;
@@ -200,6 +203,14 @@ public final class Endpoint {
         return new Requirement(permission, callerScoped);
     }
 
+    /** The memory that the server reserves for a request: an upload's for a multipart body, and a listing's after {@link Builder#longList}. */
+    public Optional<MemoryUse> memoryUse() {
+        if (request.mediaType().startsWith("multipart/")) {
+            return Optional.of(MemoryUse.UPLOAD);
+        }
+        return isLongList ? Optional.of(MemoryUse.LISTING) : Optional.empty();
+    }
+
     /** Whether it was declared with {@link Builder#sensitive} or {@link Builder#sensitiveIf}. */
     public boolean isSensitive() {
         return sensitivity != null;
@@ -272,6 +283,7 @@ public final class Endpoint {
         private String tag = "extensions";
         private Permission permission = Permission.ADMIN;
         private boolean callerScoped;
+        private boolean isLongList;
         private @Nullable Sensitivity sensitivity;
         private Payload request = Payload.NONE;
         private Payload response = Payload.NONE;
@@ -317,6 +329,12 @@ public final class Endpoint {
         /** As {@link #sensitive}, for the requests that meet a condition. In a refusal, the reason follows the method and the path. */
         public Builder sensitiveIf(String reason, Predicate<Exchange.Request> condition) {
             this.sensitivity = new Sensitivity(reason, condition);
+            return this;
+        }
+
+        /** Declares that the response grows with the pin set or with a directory, so that slow readers cannot take all threads of the API. */
+        public Builder longList() {
+            this.isLongList = true;
             return this;
         }
 
@@ -411,6 +429,7 @@ public final class Endpoint {
             copy.tag = tag;
             copy.permission = permission;
             copy.callerScoped = callerScoped;
+            copy.isLongList = isLongList;
             copy.sensitivity = sensitivity;
             copy.request = request;
             copy.response = response;

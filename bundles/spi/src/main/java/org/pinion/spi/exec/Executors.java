@@ -52,6 +52,11 @@ public interface Executors {
      */
     Workers workers(String name, int maxThreads, int maxQueued);
 
+    /** The budget from which transfers reserve their buffers. */
+    default MemoryBudget memory() {
+        return MemoryBudget.UNLIMITED;
+    }
+
     /** Wall-clock time. */
     InstantSource clock();
 

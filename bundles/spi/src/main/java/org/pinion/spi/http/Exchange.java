@@ -20,10 +20,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
 
 /** One request and its answer. For one thread at a time. */
 @ProviderType
@@ -49,6 +52,16 @@ public interface Exchange {
      * first {@link #write}; it also holds for the error response of a handler that fails.
      */
     default void forbidSharedCaching() {}
+
+    /**
+     * Reserves memory for the response until the exchange ends, in the caller's name. While others wait for that memory, the server aborts
+     * a response whose client has stopped reading. Call it once, before the first {@link #write}.
+     *
+     * @return see {@link org.pinion.spi.exec.MemoryBudget#reserve}; a handler that passes its failure on gets the status 503
+     */
+    default CompletableFuture<Reservation> reserve(MemoryUse use, long bytes) {
+        return CompletableFuture.completedFuture(Reservation.NONE);
+    }
 
     /** The body; blocks; may be read while the answer is written. */
     InputStream body() throws IOException;

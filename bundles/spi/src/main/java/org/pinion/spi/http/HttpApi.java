@@ -19,6 +19,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.exec.MemoryUse;
 
 /**
  * An HTTP API: the server opens its listeners when the service appears and closes them when it goes.
@@ -63,6 +64,16 @@ public interface HttpApi {
     default Requirement requirement(@Nullable Route route, Exchange.Request request) {
         boolean open = request.method().equals("OPTIONS") || (route != null && route.access() == Route.Access.ANYONE);
         return open ? Requirement.NONE : Requirement.ADMIN;
+    }
+
+    /**
+     * The memory that a request needs while {@link Route.Handler#handle} runs: {@link MemoryUse#UPLOAD}, {@link MemoryUse#LISTING} or none.
+     * The request waits for it without a thread, and gets status 503 if that takes too long. Must not block.
+     *
+     * @param route as for {@link #requirement}
+     */
+    default Optional<MemoryUse> memoryUse(@Nullable Route route, Exchange.Request request) {
+        return Optional.empty();
     }
 
     /**

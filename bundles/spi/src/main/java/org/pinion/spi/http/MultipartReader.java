@@ -107,6 +107,7 @@ public final class MultipartReader {
         inPart = false;
         if (lineAfterDelimiter()) {
             ended = true;
+            skipEpilogue();
             return false;
         }
         headers = readHeaders();
@@ -114,6 +115,15 @@ public final class MultipartReader {
         clear = from;
         delimiterAtClear = false;
         return true;
+    }
+
+    /** The server learns from the end of the body that a small upload needs little memory, and then watches for a disconnect. */
+    private void skipEpilogue() {
+        try {
+            var unused = in.readNBytes(buffer, 0, buffer.length);
+        } catch (IOException afterTheLastPart) {
+            return;
+        }
     }
 
     /** Reads content of the current part; -1 at its end. */

@@ -83,7 +83,7 @@ class ConcurrentAddsTest {
         assertThat(cluster.logs()).doesNotContain("no more fit");
     }
 
-    /** Repeats the request only while the API turns it away at its limit of concurrent adds. */
+    /** Repeats the request only while the peer turns it away for lack of memory. */
     private JsonNode add(ContentCluster cluster, boolean needsToken, String text) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
                         + cluster.peer(0).apiPort() + "/add?replication-min=2&replication-max=3&stream-channels=false"))
@@ -99,7 +99,7 @@ class ConcurrentAddsTest {
         cluster.await("the add is admitted", () -> {
             body.set(http.send(request.build(), HttpResponse.BodyHandlers.ofString())
                     .body());
-            return body.get().contains("adds run already") ? body.get() : "";
+            return body.get().contains("the peer is busy") ? body.get() : "";
         });
         assertThat(body.get()).startsWith("[");
         return JSON.readTree(body.get()).get(0);

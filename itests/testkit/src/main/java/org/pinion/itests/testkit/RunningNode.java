@@ -64,6 +64,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
@@ -207,8 +208,8 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         given.put(listenKey, new String[] {"/ip4/127.0.0.1/tcp/" + port});
         Object api = activate(component, TestSection.of(section, given));
         closeLater(Class.forName("org.pinion.api.server.ApiServer")
-                .getMethod("open", HttpApi.class, InstantSource.class)
-                .invoke(null, api, reference(Executors.class).clock()));
+                .getMethod("open", HttpApi.class, InstantSource.class, MemoryBudget.class)
+                .invoke(null, api, reference(Executors.class).clock(), memory()));
         return port;
     }
 
@@ -256,6 +257,11 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     /** Starts a further gateway with some properties of its section, and returns its port. */
     public int openGateway(Map<String, Object> properties) throws ReflectiveOperationException {
         return serve("org.pinion.api.gateway.GatewayApi", "api.gateway", "http.listen.multiaddress", properties);
+    }
+
+    /** The budget of the node and its APIs, of which a test can take a part. */
+    public MemoryBudget memory() {
+        return reference(Executors.class).memory();
     }
 
     public int rpcPort() {

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.denylist.Denylist;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
 
 /**
  * Reads blocks from the local blockstore, or else from the network. While blocks are read in depth-first order, the next
@@ -37,17 +40,31 @@ import org.pinion.spi.denylist.Denylist;
 public final class BlockFetcher implements BlockSource, AutoCloseable {
     private static final int MAX_UPCOMING = 20_000;
     private static final byte DAG_PB_DATA_TAG = 0x0a;
+    private static final int USUAL_BLOCK_BYTES = 256 << 10;
+
+    /** A reader that gets through this many blocks after a {@link #trim} is fast enough for prefetching. */
+    private static final int READS_AFTER_TRIM = 8;
 
     private final BlockOrigin origin;
     private final RequestDeadline deadline;
     private final boolean offline;
     private final Denylist denylist;
-    private final Map<Cid, CompletableFuture<byte[]>> ahead = new LinkedHashMap<>();
-    private final Deque<Cid> upcoming = new ArrayDeque<>();
-    private final Set<Cid> expected = new HashSet<>();
+    private final Map<Cid, Prefetch> ahead = new LinkedHashMap<>();
+    private Deque<Cid> upcoming = new ArrayDeque<>();
+    private Set<Cid> expected = new HashSet<>();
 
     /** Until a block was missing, looking ahead would only cost a lookup for each of the next blocks. */
     private boolean missed;
+
+    private int readsUntilPrefetch;
+    private int largestBytes = USUAL_BLOCK_BYTES;
+
+    private record Prefetch(CompletableFuture<byte[]> data, Reservation memory) {
+        void cancel() {
+            data.cancel(false);
+            memory.close();
+        }
+    }
 
     /** With {@code offline}, a block that is not stored locally is a {@link KuboApiException}. */
     public BlockFetcher(EmbeddedNode node, RequestDeadline deadline, boolean offline) {
@@ -103,11 +120,14 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
             missed = true;
             data = fetch(cid);
         }
+        cancelPrefetch(cid);
+        largestBytes = Math.max(largestBytes, data.length);
+        readsUntilPrefetch = Math.max(0, readsUntilPrefetch - 1);
         if (!offline) {
             if (withChildren) {
                 expect(cid, data);
             }
-            if (inOrder && missed) {
+            if (inOrder && missed && readsUntilPrefetch == 0) {
                 fetchAhead();
             }
         }
@@ -118,11 +138,19 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
         if (offline) {
             throw KuboApiException.notLocal(cid);
         }
-        CompletableFuture<byte[]> want = ahead.remove(cid);
-        if (want == null) {
-            want = origin.fetch(cid);
+        Prefetch started = ahead.get(cid);
+        try {
+            return origin.await(cid, started == null ? origin.fetch(cid) : started.data(), deadline);
+        } finally {
+            cancelPrefetch(cid);
         }
-        return origin.await(cid, want, deadline);
+    }
+
+    private void cancelPrefetch(Cid cid) {
+        Prefetch unneeded = ahead.remove(cid);
+        if (unneeded != null) {
+            unneeded.cancel();
+        }
     }
 
     private void skipTo(Cid cid) {
@@ -131,10 +159,7 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
             if (next.equals(cid)) {
                 return;
             }
-            CompletableFuture<byte[]> unneeded = ahead.remove(next);
-            if (unneeded != null) {
-                unneeded.cancel(false);
-            }
+            cancelPrefetch(next);
         }
     }
 
@@ -164,7 +189,9 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
     }
 
     private void fetchAhead() {
-        ahead.values().removeIf(want -> want.isDone() && want.isCompletedExceptionally());
+        List.copyOf(ahead.keySet()).stream()
+                .filter(cid -> Objects.requireNonNull(ahead.get(cid)).data().isCompletedExceptionally())
+                .forEach(this::cancelPrefetch);
         int limit = origin.maxPrefetches();
         int looked = 0;
         for (Cid next : upcoming) {
@@ -172,14 +199,37 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
                 return;
             }
             if (!ahead.containsKey(next) && !origin.isLocal(next) && !denylist.blocks(next)) {
-                ahead.put(next, origin.fetch(next));
+                Reservation memory = deadline.memory()
+                        .tryReserve(MemoryUse.PREFETCH, "", largestBytes)
+                        .orElse(null);
+                if (memory == null) {
+                    return;
+                }
+                prefetch(next, memory);
             }
         }
     }
 
+    private void prefetch(Cid cid, Reservation memory) {
+        try {
+            ahead.put(cid, new Prefetch(origin.fetch(cid), memory));
+        } catch (RuntimeException e) {
+            memory.close();
+            throw e;
+        }
+    }
+
+    /** Drops the prefetched blocks and the links to follow, because the reader is slow or will begin again. */
+    public void trim() {
+        close();
+        upcoming = new ArrayDeque<>(0);
+        expected = new HashSet<>();
+        readsUntilPrefetch = READS_AFTER_TRIM;
+    }
+
     @Override
     public void close() {
-        ahead.values().forEach(want -> want.cancel(false));
+        ahead.values().forEach(Prefetch::cancel);
         ahead.clear();
     }
 

@@ -13,8 +13,6 @@
  */
 package org.pinion.api.common;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.function.Predicate;
 import org.pinion.ipld.dag.Block;
@@ -22,7 +20,7 @@ import org.pinion.ipld.dag.car.CarWriter;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.multiformats.Cid;
 
-/** Writes a DAG as a CAR, in the order of {@code ipfs dag export}. Any thread; blocks as the walker does. */
+/** Writes a DAG as a CAR, in the order of {@code ipfs dag export}. Any thread. */
 public final class CarArchive {
     /** The media type of a CAR. */
     public static final String MEDIA_TYPE = "application/vnd.ipld.car";
@@ -30,22 +28,20 @@ public final class CarArchive {
     private CarArchive() {}
 
     /**
-     * Writes the archive and leaves the stream open. After a failure the archive ends in a way that CAR readers reject,
-     * because curl and browsers do not show an error in a trailer.
+     * The body of the archive. After a failure it ends in a way that CAR readers reject, because curl and browsers do not show an error in a
+     * trailer.
      *
      * @param included selects the blocks that are written among those that are visited
      */
-    public static void write(DagWalker walker, Cid root, Predicate<Cid> included, OutputStream out) throws IOException {
-        CarWriter car = new CarWriter(out, List.of(root));
-        try {
-            walker.walk(root, (cid, data) -> {
-                if (included.test(cid)) {
-                    car.write(new Block(cid, data));
-                }
-            });
-        } catch (IOException | RuntimeException failure) {
-            car.abort(failure);
-            throw failure;
-        }
+    public static ResponseBody of(DagWalker walker, Cid root, Predicate<Cid> included) {
+        return ResponseBody.archive(out -> {
+            CarWriter car = new CarWriter(out, List.of(root));
+            return walker.walkStepwise(root, (cid, data) -> {
+                        if (included.test(cid)) {
+                            car.write(new Block(cid, data));
+                        }
+                    })
+                    .onFailure(car::abort);
+        });
     }
 }

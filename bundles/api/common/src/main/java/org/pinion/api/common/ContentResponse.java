@@ -13,9 +13,7 @@
  */
 package org.pinion.api.common;
 
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +21,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 
@@ -31,21 +31,11 @@ import org.pinion.spi.http.Exchange;
  * an error before that is not sent with the content's length or cached as immutable. For one thread.
  */
 public final class ContentResponse {
-    private static final int BUFFER_BYTES = 64 << 10;
-    /** The JDK copies each write into a direct buffer of its size, which the thread then keeps. */
-    private static final int MAX_WRITE_BYTES = 256 << 10;
-
+    private final Download download;
     private final Exchange exchange;
     private final Preconditions conditions;
     private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private int status = 200;
-    private int bufferBytes = BUFFER_BYTES;
-
-    /** Writes a body. */
-    public interface Content {
-        /** Writes all of it. Closing the stream only flushes it. */
-        void writeTo(OutputStream out) throws IOException;
-    }
 
     /**
      * Begins a response.
@@ -53,8 +43,9 @@ public final class ContentResponse {
      * @param etag the entity tag, with its quotes
      * @param modified the time for {@code Last-Modified}, in whole seconds; null if the content has none
      */
-    public ContentResponse(Exchange exchange, String etag, String cacheControl, @Nullable Instant modified) {
-        this.exchange = exchange;
+    public ContentResponse(Download download, String etag, String cacheControl, @Nullable Instant modified) {
+        this.download = download;
+        this.exchange = download.exchange();
         this.conditions = new Preconditions(exchange.request(), etag, modified);
         header("Etag", etag).header("Cache-Control", cacheControl);
     }
@@ -116,7 +107,7 @@ public final class ContentResponse {
             header("Content-Range", "bytes " + range.from() + "-" + (range.from() + range.length() - 1) + "/" + size);
         }
         header("Content-Length", Long.toString(range.length()));
-        bufferBytes = (int) Math.min(BUFFER_BYTES, range.length() + 1);
+
         return range;
     }
 
@@ -126,62 +117,28 @@ public final class ContentResponse {
         return header("Content-Length", Long.toString(size));
     }
 
-    /** Sends the requested range of these bytes. */
-    public void send(byte[] data) throws IOException {
-        ByteRange range = selectRange(data.length);
-        send(out -> out.write(data, (int) range.from(), (int) range.length()));
+    /** Sends the requested range of bytes that exist only in memory. */
+    public void send(byte[] data) {
+        send(ResponseBody.bytes(data, selectRange(data.length)));
     }
 
-    /**
-     * Sends a body, or only the headers for HEAD. If the content fails, what it wrote is still sent, unless it fails with a
-     * {@link HttpStatusException} while that status can still be sent.
-     */
-    public void send(Content content) throws IOException {
-        if (!exchange.request().method().equals("HEAD")) {
-            OutputStream out = new BufferedOutputStream(new Body(), bufferBytes);
-            try {
-                content.writeTo(out);
-            } catch (IOException | RuntimeException failure) {
-                if (exchange.isCommitted() || !(failure instanceof HttpStatusException)) {
-                    flushAfter(failure, out);
-                }
-                throw failure;
-            }
-            out.flush();
-        }
-        applyHead();
+    /** Sends the requested range of a block. */
+    public void sendBlock(BlockSource source, Cid cid) throws IOException {
+        byte[] data = source.get(cid);
+        send(download.block(source, cid, data, selectRange(data.length)));
     }
 
-    private static void flushAfter(Exception failure, OutputStream out) {
-        try {
-            out.flush();
-        } catch (IOException | RuntimeException gone) {
-            if (!gone.equals(failure)) {
-                failure.addSuppressed(gone);
-            }
+    /** Sends a body as {@link Download#send} does, or only the headers for HEAD. */
+    public void send(ResponseBody body) {
+        if (exchange.request().method().equals("HEAD")) {
+            applyHead();
+        } else {
+            download.send(body, this::applyHead);
         }
     }
 
     private void applyHead() {
-        if (!exchange.isCommitted()) {
-            exchange.status(status);
-            headers.forEach(exchange::header);
-        }
-    }
-
-    private final class Body extends OutputStream {
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] data, int offset, int length) throws IOException {
-            applyHead();
-            for (int sent = 0; sent < length; sent += MAX_WRITE_BYTES) {
-                int size = Math.min(MAX_WRITE_BYTES, length - sent);
-                Exchanges.await(exchange.write(ByteBuffer.wrap(data, offset + sent, size)));
-            }
-        }
+        exchange.status(status);
+        headers.forEach(exchange::header);
     }
 }

@@ -16,47 +16,14 @@ package org.pinion.api.common;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
 
 /** Support for HTTP handlers that block on a worker thread. */
 public final class Exchanges {
     private Exchanges() {}
-
-    /** The blocking part of a handler. */
-    @FunctionalInterface
-    public interface Task {
-        /** Writes the response. */
-        void run() throws IOException;
-    }
-
-    /**
-     * Runs a task on a worker and returns its completion.
-     *
-     * @throws ClusterException {@code UNAVAILABLE} with {@code busyMessage} if the workers' queue is full
-     */
-    public static CompletionStage<Void> submit(Workers workers, String busyMessage, Task task) {
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        try {
-            workers.execute(() -> {
-                try {
-                    task.run();
-                    end.complete(null);
-                } catch (RuntimeException | IOException | Error failure) {
-                    end.completeExceptionally(failure);
-                }
-            });
-        } catch (RejectedExecutionException full) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, busyMessage, full);
-        }
-        return end;
-    }
 
     /** Sends a whole response of one line of plain text, and waits for the write. */
     public static void sendText(Exchange exchange, int status, String message) throws IOException {

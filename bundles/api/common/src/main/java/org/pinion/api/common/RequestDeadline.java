@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.http.Exchange;
 
 /** Ends the work of a request when its timeout expires or its client disconnects. For one thread. */
@@ -113,6 +114,10 @@ public final class RequestDeadline {
                 throw KuboApiException.cancelled();
             }
         }
+    }
+
+    MemoryBudget memory() {
+        return executors.memory();
     }
 
     /** The monotonic time in nanoseconds. */

@@ -32,7 +32,7 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
 
 /** Runs the block downloads of all requests, and bounds their number and their memory. Thread-safe. */
 final class BlockDownloads implements AutoCloseable {
-    /** Requests that may read at the same time. Listings wait on the REST API's 128 threads, and must leave some free. */
+    /** Requests that may wait for blocks on the REST API's threads, of which they must leave some free. */
     private static final int MAX_READERS = 96;
 
     private static final int MAX_RUNNING = 48;
@@ -51,6 +51,7 @@ final class BlockDownloads implements AutoCloseable {
     private final Workers workers;
     private final MemberNodes memberNodes;
     private final AtomicInteger readers = new AtomicInteger();
+    private final AtomicInteger blockedThreads = new AtomicInteger();
 
     /** For each location, its unfinished downloads in order; the first ones are running. Guarded by itself. */
     private final Map<BlockLocation, List<Job>> jobs = new HashMap<>();
@@ -87,16 +88,21 @@ final class BlockDownloads implements AutoCloseable {
         return services;
     }
 
-    /** Admits a request, which must call {@link #leave}. */
+    /** Admits a request on a thread of the REST API, which must call {@link #leaveThread} and {@link #leave}. */
     void enter() {
-        if (readers.incrementAndGet() > MAX_READERS) {
-            leave();
+        if (blockedThreads.incrementAndGet() > MAX_READERS) {
+            leaveThread();
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE, MAX_READERS + " requests are reading content already; try again later");
         }
+        enterUnlimited();
     }
 
-    /** Counts a request whose API has a limit of its own; it must call {@link #leave}. */
+    void leaveThread() {
+        blockedThreads.decrementAndGet();
+    }
+
+    /** Counts a request that the memory budget limits; it must call {@link #leave}. */
     void enterUnlimited() {
         readers.incrementAndGet();
     }

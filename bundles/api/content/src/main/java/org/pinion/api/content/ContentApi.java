@@ -24,6 +24,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.common.CarArchive;
+import org.pinion.api.common.Download;
+import org.pinion.api.common.Downloads;
 import org.pinion.api.common.Exchanges;
 import org.pinion.api.common.KuboJson;
 import org.pinion.json.document.Documents;
@@ -42,7 +44,6 @@ import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.names.ContentResolver;
@@ -55,15 +56,13 @@ import org.pinion.spi.part.Parts;
         immediate = true,
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class ContentApi implements EndpointProvider {
-    /** Downloads run on threads of their own, so that slow clients cannot occupy those of the REST API. */
+    /** Downloads begin on threads of their own, so that missing blocks cannot occupy those of the REST API. */
     private static final int MAX_RUNNING = 64;
-
-    private static final int MAX_WAITING = 256;
 
     private final Parts parts;
     private final Executors executors;
     private final BlockDownloads downloads;
-    private final Workers workers;
+    private final Downloads responses;
     private final ResolveEndpoints resolving;
 
     /** The services that reading needs are looked up by the first request. */
@@ -77,14 +76,14 @@ public final class ContentApi implements EndpointProvider {
         ContentResolver resolver = new ReferenceResolver(downloads);
         parts.provide(ContentResolver.class, resolver);
         this.resolving = new ResolveEndpoints(resolver, services.contentNames());
-        this.workers = executors.workers("api.content", MAX_RUNNING, MAX_WAITING);
+        this.responses = new Downloads("api.content", MAX_RUNNING, executors);
     }
 
     /** Stops the running requests. */
     @Deactivate
     void close() {
         parts.close();
-        workers.close();
+        responses.close();
         downloads.close();
     }
 
@@ -108,6 +107,7 @@ public final class ContentApi implements EndpointProvider {
                         .response(Documents.json(ContentStat.class))
                         .jsonOf(ContentApi::stat),
                 endpoint("ContentList", "ls", "Lists a directory")
+                        .longList()
                         .parameters(
                                 after,
                                 Parameter.query(
@@ -127,15 +127,15 @@ public final class ContentApi implements EndpointProvider {
                         .parameters(filename)
                         .response(new Payload(InertResponses.TAR, ApiSchema.BINARY))
                         .completedBy(
-                                (self, builder) -> builder.raw(self.download((exchange, read) -> InertResponses.tar(
-                                        exchange,
+                                (self, builder) -> builder.raw(self.download((download, read) -> InertResponses.tar(
+                                        download,
                                         read,
                                         self.executors.clock().instant().getEpochSecond())))),
                 endpoint("ContentTree", "tree", "Reads a page of a directory tree with its small files")
                         .parameters(after)
                         .response(new Payload(InertResponses.BINARY, ApiSchema.BINARY))
                         .completedBy((self, builder) -> builder.raw(self.download(
-                                (exchange, read) -> InertResponses.tree(exchange, read, self.executors::nanoTime)))),
+                                (download, read) -> InertResponses.tree(download, read, self.executors::nanoTime)))),
                 endpoint("ContentCar", "car", "Downloads all blocks of a DAG as a CAR")
                         .parameters(filename)
                         .response(new Payload(CarArchive.MEDIA_TYPE, ApiSchema.BINARY))
@@ -179,17 +179,14 @@ public final class ContentApi implements EndpointProvider {
     }
 
     private interface Sender {
-        void send(Exchange exchange, ContentRead read) throws IOException;
+        void send(Download download, ContentRead read) throws IOException;
     }
 
     private Route.Handler download(Sender sender) {
-        return exchange -> Exchanges.submit(workers, "too many downloads are running; try again later", () -> {
-            try (ContentRead read = ContentRead.open(exchange, downloads)) {
-                sender.send(exchange, read);
-            } catch (IOException | RuntimeException failure) {
-                fail(exchange, ContentRead.translate(failure));
-            }
-        });
+        return exchange -> responses.serve(
+                exchange,
+                download -> sender.send(download, ContentRead.forDownload(download, downloads)),
+                failure -> fail(exchange, ContentRead.translate(failure)));
     }
 
     /** Once the response has begun, a thrown failure makes the server abort it, which every client notices. */

@@ -22,6 +22,7 @@ import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.BlockedPathFilter;
 import org.pinion.api.common.ClientGoneException;
 import org.pinion.api.common.ContentSniffer;
+import org.pinion.api.common.Download;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.MediaTypes;
 import org.pinion.api.common.RequestDeadline;
@@ -52,6 +53,7 @@ final class ContentRead implements AutoCloseable {
     private final BlockDownloads downloads;
     private final ContentTarget target;
     private final BlockFetcher fetcher;
+    private final boolean holdsThread;
     private Cid cid;
     private boolean closed;
 
@@ -61,7 +63,8 @@ final class ContentRead implements AutoCloseable {
     /** As {@link #latest}, for the entries of a directory, whose children are not prefetched. */
     private @Nullable Block latestEntry;
 
-    private ContentRead(BlockDownloads downloads, ContentTarget target, BlockFetcher fetcher) {
+    private ContentRead(BlockDownloads downloads, ContentTarget target, BlockFetcher fetcher, boolean holdsThread) {
+        this.holdsThread = holdsThread;
         this.downloads = downloads;
         this.target = target;
         this.fetcher = fetcher;
@@ -70,6 +73,25 @@ final class ContentRead implements AutoCloseable {
 
     /** Checks the parameters of a request and follows its path. */
     static ContentRead open(Exchange exchange, BlockDownloads downloads) throws IOException {
+        return open(exchange, downloads, true);
+    }
+
+    /** As {@link #open}, for a read that ends with a download. */
+    static ContentRead forDownload(Download download, BlockDownloads downloads) throws IOException {
+        ContentRead read = open(download.exchange(), downloads, false);
+        download.onEnd(read::close);
+        download.onTrim(read::trim);
+        return read;
+    }
+
+    private void trim() {
+        latest = null;
+        latestEntry = null;
+        fetcher.trim();
+    }
+
+    private static ContentRead open(Exchange exchange, BlockDownloads downloads, boolean holdsThread)
+            throws IOException {
         ContentServices services = downloads.services();
         Duration timeout = blockTimeout(exchange.request().parameter(BLOCK_TIMEOUT));
         Resolved given = services.contentNames().resolve(exchange.request().parameter(PATH), exchange.caller());
@@ -81,8 +103,12 @@ final class ContentRead implements AutoCloseable {
                 RequestDeadline.perBlock(timeout, services.executors()).endingWith(exchange);
         BlockFetcher fetcher =
                 new BlockFetcher(new ClusterBlocks(downloads, timeout, BlockLocation.Node.NETWORK), deadline);
-        downloads.enter();
-        ContentRead read = new ContentRead(downloads, target, fetcher);
+        if (holdsThread) {
+            downloads.enter();
+        } else {
+            downloads.enterUnlimited();
+        }
+        ContentRead read = new ContentRead(downloads, target, fetcher, holdsThread);
         try {
             read.cid = new UnixFsReader(fetcher::getWithoutChildren)
                     .resolve(target.root(), String.join("/", target.names()));
@@ -213,6 +239,9 @@ final class ContentRead implements AutoCloseable {
         if (!closed) {
             closed = true;
             fetcher.close();
+            if (holdsThread) {
+                downloads.leaveThread();
+            }
             downloads.leave();
         }
     }

@@ -19,13 +19,15 @@ import java.util.regex.Pattern;
 import org.pinion.api.common.ByteRange;
 import org.pinion.api.common.CarArchive;
 import org.pinion.api.common.ContentResponse;
-import org.pinion.ipld.dag.tar.UnixFsTar;
-import org.pinion.ipld.dag.tar.UnsafeEntryException;
+import org.pinion.api.common.Download;
+import org.pinion.api.common.ResponseBody;
+import org.pinion.api.common.TarArchive;
+import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.http.Exchange;
+import org.pinion.spi.exec.MemoryUse;
 
 /**
  * Sends files and archives so that a browser never runs them. The REST API shares its origin with the console, whose
@@ -56,23 +58,23 @@ final class InertResponses {
         return MEDIA.matcher(parts[0]).matches() ? parts[0] : BINARY;
     }
 
-    static void file(Exchange exchange, ContentRead read) throws IOException {
+    static void file(Download download, ContentRead read) throws IOException {
         NodeSummary summary = read.summary();
         if (summary.type() != NodeSummary.Type.FILE) {
             throw new ClusterException(ErrorCode.BAD_REQUEST, read.target().path() + whyNoFile(summary));
         }
-        ContentResponse response = begin(exchange, read, "\"" + read.cid() + "\"");
+        ContentResponse response = begin(download, read, "\"" + read.cid() + "\"");
         if (response.sendIfNotModified()) {
             return;
         }
         ByteRange range = response.selectRange(summary.size());
-        String filename = exchange.request().parameter("filename");
-        String type = exchange.request().parameter("download").equals("true")
+        String filename = download.exchange().request().parameter("filename");
+        String type = download.exchange().request().parameter("download").equals("true")
                 ? BINARY
                 : passiveType(read.mediaType(filename.isEmpty() ? read.target().name() : filename, summary.size()));
         response.header("Content-Type", type)
                 .disposition(type.equals(BINARY), fileName(read))
-                .send(out -> read.files().copy(read.cid(), range.from(), range.length(), out));
+                .send(ResponseBody.file(read.files(), read.cid(), range));
     }
 
     private static String whyNoFile(NodeSummary summary) {
@@ -83,46 +85,47 @@ final class InertResponses {
         };
     }
 
-    static void tar(Exchange exchange, ContentRead read, long nowSeconds) throws IOException {
+    static void tar(Download download, ContentRead read, long nowSeconds) throws IOException {
         if (read.summary().type() == NodeSummary.Type.OTHER) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     read.target().path() + " is not a file or a directory; download it as a CAR");
         }
         String name = fileName(read);
-        archive(exchange, read, TAR, ".tar", out -> {
-            try {
-                UnixFsTar.write(new UnixFsReader(read.archiveBlocks()), read.cid(), name, out, nowSeconds);
-            } catch (UnsafeEntryException unsafe) {
-                // With this type, the client gets the reason as long as nothing has been sent.
-                throw ContentRead.translate(unsafe);
-            }
-        });
+        archive(
+                download,
+                read,
+                TAR,
+                ".tar",
+                TarArchive.of(new UnixFsReader(read.archiveBlocks()), read.cid(), name, nowSeconds));
     }
 
-    static void tree(Exchange exchange, ContentRead read, LongSupplier nanoTime) throws IOException {
-        String after = exchange.request().parameter("after");
-        begin(exchange, read, "W/\"" + read.cid() + ".tree\"")
+    static void tree(Download download, ContentRead read, LongSupplier nanoTime) throws IOException {
+        String after = download.exchange().request().parameter("after");
+        begin(download, read, "W/\"" + read.cid() + ".tree\"")
                 // Where a page ends depends on the moment.
                 .header("Cache-Control", "no-store")
                 .header("Content-Type", BINARY)
-                .send(out -> new TreePageWriter(read, out, nanoTime).write(after));
+                .send(ResponseBody.generated(
+                        MemoryUse.EXPORT,
+                        TreePageWriter.MAX_PAGE_BYTES,
+                        out -> StepwiseTask.of(() -> new TreePageWriter(read, out, nanoTime).write(after))));
     }
 
-    static void car(Exchange exchange, ContentRead read) throws IOException {
+    static void car(Download download, ContentRead read) throws IOException {
         read.block(read.cid());
         archive(
-                exchange,
+                download,
                 read,
                 CarArchive.MEDIA_TYPE,
                 ".car",
-                out -> CarArchive.write(new DagWalker(read.archiveBlocks()), read.cid(), cid -> true, out));
+                CarArchive.of(new DagWalker(read.archiveBlocks()), read.cid(), cid -> true));
     }
 
     private static void archive(
-            Exchange exchange, ContentRead read, String type, String extension, ContentResponse.Content content)
+            Download download, ContentRead read, String type, String extension, ResponseBody content)
             throws IOException {
-        ContentResponse response = begin(exchange, read, "W/\"" + read.cid() + extension + "\"");
+        ContentResponse response = begin(download, read, "W/\"" + read.cid() + extension + "\"");
         if (!response.sendIfNotModified()) {
             response.header("Content-Type", type)
                     .header("Accept-Ranges", "none")
@@ -131,10 +134,10 @@ final class InertResponses {
         }
     }
 
-    private static ContentResponse begin(Exchange exchange, ContentRead read, String etag) {
+    private static ContentResponse begin(Download download, ContentRead read, String etag) {
         // A name can be given to other content later.
         String caching = read.target().pinName().isEmpty() ? "private, max-age=86400, immutable" : "private, no-cache";
-        return new ContentResponse(exchange, etag, caching, null)
+        return new ContentResponse(download, etag, caching, null)
                 .header("Content-Security-Policy", POLICY)
                 .header("X-Content-Type-Options", "nosniff")
                 .header("Cross-Origin-Resource-Policy", "same-origin")

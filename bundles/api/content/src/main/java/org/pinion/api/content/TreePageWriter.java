@@ -34,7 +34,7 @@ import org.pinion.json.model.content.ContentEntry;
  * {@code ContentPage} describes the format. For one thread.
  */
 final class TreePageWriter {
-    private static final int MAX_PAGE_BYTES = 2 << 20;
+    static final int MAX_PAGE_BYTES = 2 << 20;
     private static final int MAX_ENTRIES = 2000;
     private static final int MAX_FILE_BYTES = 256 << 10;
     private static final int MAX_DEPTH = 32;

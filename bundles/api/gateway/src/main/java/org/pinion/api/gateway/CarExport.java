@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSource;
+import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.dag.car.CarWriter;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
@@ -47,19 +48,19 @@ final class CarExport {
     }
 
     /**
-     * Writes the archive. After a failure it ends in a way that CAR readers reject.
+     * Begins the archive. After a failure it ends in a way that CAR readers reject.
      *
      * @param filter wraps the source of the archive's blocks, and may refuse them
      */
-    void write(OutputStream out, Cid end, ResponseFormat format, UnaryOperator<BlockSource> filter) throws IOException {
+    StepwiseTask open(OutputStream out, Cid end, ResponseFormat format, UnaryOperator<BlockSource> filter)
+            throws IOException {
         CarWriter car = new CarWriter(out, List.of(end));
-        try {
-            readBlocks(filter.apply(cid -> export(cid, car, format.dups())), end, format);
-        } catch (IOException | RuntimeException failure) {
-            car.abort(failure);
-            throw failure;
-        }
-        out.flush();
+        BlockSource exporting = filter.apply(cid -> export(cid, car, format.dups()));
+        return StepwiseTask.sequence(pathBlocks.stream()
+                        .<StepwiseTask.Factory>map(cid -> () -> block(exporting, cid))
+                        .iterator())
+                .andThen(() -> scope(exporting, end, format))
+                .onFailure(car::abort);
     }
 
     /** Without duplicates a block is written once whatever its CIDs are, as in Kubo's gateway. */
@@ -71,36 +72,36 @@ final class CarExport {
         return data;
     }
 
-    /** Reads the blocks of the response from a source that writes each of them to the archive. */
-    private void readBlocks(BlockSource exporting, Cid end, ResponseFormat format) throws IOException {
-        for (Cid cid : pathBlocks) {
-            exporting.get(cid);
-        }
-        switch (format.scope()) {
-            case "block" -> exporting.get(end);
-            case "entity" -> readEntity(exporting, end, format);
-            default -> {
-                DagWalker walker = format.dups() ? new DagWalker(exporting, cid -> true) : new DagWalker(exporting);
-                walker.walk(end, (cid, data) -> {});
-            }
-        }
+    private static StepwiseTask block(BlockSource exporting, Cid cid) {
+        return StepwiseTask.of(() -> exporting.get(cid));
     }
 
-    private void readEntity(BlockSource exporting, Cid end, ResponseFormat format) throws IOException {
+    /** Reads the blocks that the scope selects, from a source that writes each of them to the archive. */
+    private StepwiseTask scope(BlockSource exporting, Cid end, ResponseFormat format) throws IOException {
+        return switch (format.scope()) {
+            case "block" -> block(exporting, end);
+            case "entity" -> entity(exporting, end, format);
+            default -> {
+                DagWalker walker = format.dups() ? new DagWalker(exporting, cid -> true) : new DagWalker(exporting);
+                yield walker.walkStepwise(end, (cid, data) -> {});
+            }
+        };
+    }
+
+    private StepwiseTask entity(BlockSource exporting, Cid end, ResponseFormat format) throws IOException {
         if (end.codec() != Cid.DAG_PB) {
-            exporting.get(end);
-            return;
+            return block(exporting, end);
         }
         UnixFsStat stat = new UnixFsReader(source).stat(end);
         if (stat.type() == UnixFsType.HAMT_SHARD) {
-            new EntityWalk(exporting, format.dups()).shards(end);
-        } else if (stat.type() == UnixFsType.DIRECTORY || stat.type() == UnixFsType.SYMLINK) {
-            exporting.get(end);
-        } else {
-            long size = stat.fileBytes();
-            long from = Math.max(0, format.from() < 0 ? size + format.from() : format.from());
-            long to = Math.min(size - 1, format.to() < 0 ? size - 1 + format.to() : format.to());
-            new EntityWalk(exporting, format.dups()).file(end, from, to + 1);
+            return new EntityWalk(exporting, format.dups()).shards(end);
         }
+        if (stat.type() == UnixFsType.DIRECTORY || stat.type() == UnixFsType.SYMLINK) {
+            return block(exporting, end);
+        }
+        long size = stat.fileBytes();
+        long from = Math.max(0, format.from() < 0 ? size + format.from() : format.from());
+        long to = Math.min(size - 1, format.to() < 0 ? size - 1 + format.to() : format.to());
+        return new EntityWalk(exporting, format.dups()).file(end, from, to + 1);
     }
 }

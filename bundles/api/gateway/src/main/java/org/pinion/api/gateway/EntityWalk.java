@@ -14,11 +14,13 @@
 package org.pinion.api.gateway;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.PbNode;
+import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.dag.walk.VisitedCids;
@@ -49,15 +51,16 @@ final class EntityWalk {
     private record Piece(UnixFsNode message, List<PbLink> links) {}
 
     /** Reads the root of a file and the blocks that hold the bytes from {@code from} up to, not including, {@code end}. */
-    void file(Cid root, long from, long end) throws IOException {
-        children(root, read(root, 0), from, end, 0);
+    StepwiseTask file(Cid root, long from, long end) throws IOException {
+        return children(root, read(root, 0), from, end, 0);
     }
 
-    private void children(Cid cid, Piece piece, long from, long end, int depth) throws IOException {
+    private StepwiseTask children(Cid cid, Piece piece, long from, long end, int depth) throws IOException {
         List<Long> sizes = piece.message().blockSizes();
         if (!piece.message().isFile() || sizes.size() != piece.links().size()) {
             throw new IOException(cid + " is not a valid piece of a file");
         }
+        List<StepwiseTask.Factory> children = new ArrayList<>();
         long offset = ownBytes(piece);
         for (int i = 0; i < sizes.size() && Math.max(offset, from) < end; i++) {
             long size = sizes.get(i);
@@ -68,13 +71,19 @@ final class EntityWalk {
             long childEnd = Math.min(size, end - offset);
             Cid child = piece.links().get(i).cid();
             boolean whole = childFrom == 0 && childEnd == size;
-            if (childFrom < childEnd && (repeat || !whole || visited.add(child))) {
-                Piece below = read(child, depth + 1);
-                checkSize(child, below, size);
-                children(child, below, childFrom, childEnd, depth + 1);
+            if (childFrom < childEnd) {
+                children.add(() -> {
+                    if (!repeat && whole && !visited.add(child)) {
+                        return StepwiseTask.NONE;
+                    }
+                    Piece below = read(child, depth + 1);
+                    checkSize(child, below, size);
+                    return children(child, below, childFrom, childEnd, depth + 1);
+                });
             }
             offset += size;
         }
+        return StepwiseTask.sequence(children.iterator());
     }
 
     private static void checkSize(Cid cid, Piece piece, long claimed) throws IOException {
@@ -94,11 +103,11 @@ final class EntityWalk {
     }
 
     /** Reads the shards of a sharded directory, but not its entries. */
-    void shards(Cid root) throws IOException {
-        shards(root, 0);
+    StepwiseTask shards(Cid root) throws IOException {
+        return shards(root, 0);
     }
 
-    private void shards(Cid cid, int depth) throws IOException {
+    private StepwiseTask shards(Cid cid, int depth) throws IOException {
         Piece shard = read(cid, depth);
         if (shard.message().type() != UnixFsType.HAMT_SHARD) {
             throw new IOException(
@@ -106,11 +115,11 @@ final class EntityWalk {
         }
         // A link to another shard is named by its slot alone; an entry's name follows the slot.
         int slotChars = Long.toHexString(shard.message().fanout() - 1).length();
-        for (PbLink link : shard.links()) {
-            if (link.name().length() <= slotChars && (repeat || visited.add(link.cid()))) {
-                shards(link.cid(), depth + 1);
-            }
-        }
+        return StepwiseTask.sequence(shard.links().stream()
+                .filter(link -> link.name().length() <= slotChars)
+                .<StepwiseTask.Factory>map(link ->
+                        () -> repeat || visited.add(link.cid()) ? shards(link.cid(), depth + 1) : StepwiseTask.NONE)
+                .iterator());
     }
 
     private Piece read(Cid cid, int depth) throws IOException {

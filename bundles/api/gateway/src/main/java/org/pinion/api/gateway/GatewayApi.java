@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -30,6 +29,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.common.ClientGoneException;
+import org.pinion.api.common.Download;
+import org.pinion.api.common.Downloads;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
 import org.pinion.api.common.KuboApiException;
@@ -40,10 +41,10 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
@@ -76,11 +77,8 @@ public final class GatewayApi implements HttpApi {
     private static final List<String> EXPOSED = List.of(
             "Content-Length", "Content-Range", "X-Chunked-Output", "X-Ipfs-Path", "X-Ipfs-Roots", "X-Stream-Output");
 
-    /** A download occupies a thread while its client reads. Threads are started as they are needed. */
+    /** A request holds one of these threads until its first bytes are sent. Threads are started as they are needed. */
     private static final int MAX_RUNNING = 256;
-
-    /** The highest value of {@code max_concurrent_requests}. */
-    private static final int MAX_WAITING = 4096;
 
     private final HttpSettingsReader reader;
     private volatile HttpSettings settings;
@@ -88,11 +86,11 @@ public final class GatewayApi implements HttpApi {
     private volatile boolean opensPublished;
     private final EmbeddedNode node;
     private final Executors executors;
-    private final Workers workers;
+    private final Downloads downloads;
     private final Parts parts;
     private final BlockCache fetched = new BlockCache();
     private final GatewayHandler handler;
-    private final AtomicInteger requests = new AtomicInteger();
+
     private volatile GatewaySettings serving;
 
     /** Validates the section. The node is looked up by the first request. */
@@ -108,7 +106,7 @@ public final class GatewayApi implements HttpApi {
         readAccess(section);
         this.node = new EmbeddedNode(context);
         this.executors = executors;
-        this.workers = executors.workers("api.gateway", MAX_RUNNING, MAX_WAITING);
+        this.downloads = new Downloads("api.gateway", MAX_RUNNING, executors);
         this.parts = new Parts(context);
         this.handler = new GatewayHandler(GatewayServices.of(node, parts), fetched, executors);
         fetched.setLimit(serving.cacheBytes());
@@ -141,7 +139,7 @@ public final class GatewayApi implements HttpApi {
     void close() {
         node.close();
         parts.close();
-        workers.close();
+        downloads.close();
     }
 
     @Override
@@ -192,6 +190,9 @@ public final class GatewayApi implements HttpApi {
     @Override
     public void fail(Exchange exchange, int status, String message) {
         protectLink(exchange);
+        if (status == 503) {
+            exchange.header("Retry-After", "1");
+        }
         // This may run on the selector thread, which must not wait for a client.
         Exchanges.startText(exchange, status, message);
     }
@@ -216,23 +217,8 @@ public final class GatewayApi implements HttpApi {
             return Exchanges.startText(exchange, 405, "Method " + method + " not allowed: read only access");
         }
         GatewaySettings current = serving;
-        if (requests.incrementAndGet() > current.maxRequests()) {
-            requests.decrementAndGet();
-            exchange.header("Retry-After", "1");
-            return Exchanges.startText(
-                    exchange,
-                    429,
-                    "the gateway has reached its limit of " + current.maxRequests()
-                            + " concurrent requests; try again later");
-        }
-        // The queue holds all admitted requests, so it refuses one only when the gateway is closing.
-        return Exchanges.submit(workers, "the gateway is stopping", () -> {
-            try {
-                run(exchange, current);
-            } finally {
-                requests.decrementAndGet();
-            }
-        });
+        return downloads.serve(
+                exchange, download -> run(download, current), failure -> report(exchange, current, failure));
     }
 
     private void protectLink(Exchange exchange) {
@@ -280,23 +266,34 @@ public final class GatewayApi implements HttpApi {
         return Stream.concat(always.stream(), more.stream()).distinct().toList();
     }
 
-    private void run(Exchange exchange, GatewaySettings current) throws IOException {
+    private void run(Download download, GatewaySettings current) throws IOException {
+        Exchange exchange = download.exchange();
         RequestDeadline deadline =
                 RequestDeadline.perBlock(GatewayBlocks.BLOCK_TIMEOUT, executors).endingWith(exchange);
-        try {
-            handler.answer(exchange, RequestHost.of(exchange, settings.tls().isPresent()), current, deadline);
-        } catch (HttpStatusException e) {
-            refuse(exchange, e.status(), e);
-        } catch (ClientGoneException e) {
+        handler.answer(download, RequestHost.of(exchange, settings.tls().isPresent()), current, deadline);
+    }
+
+    private static void report(Exchange exchange, GatewaySettings current, Exception failure) throws IOException {
+        if (failure instanceof HttpStatusException e) {
+            // The denylist names the blocked path, which may begin at a parent of what a link shares.
+            boolean hidesPath =
+                    LinkPath.matches(exchange.request()) && e.getMessage().contains(Denylist.REFUSAL);
+            refuse(
+                    exchange,
+                    e.status(),
+                    hidesPath ? new HttpStatusException(e.status(), "this content " + Denylist.REFUSAL) : e);
+        } else if (failure instanceof ClientGoneException e) {
             throw e.toClusterException();
-        } catch (KuboApiException e) {
+        } else if (failure instanceof KuboApiException e) {
             boolean isNotHere = current.scope() == GatewaySettings.Scope.LOCAL && e.isNotLocal();
             int status = e.isTimeout() ? 504 : isNotHere ? 404 : 500;
             refuse(exchange, GatewayHandler.isOnlyIfCached(exchange.request()) ? 412 : status, e);
-        } catch (ClusterException e) {
+        } else if (failure instanceof ClusterException e) {
             refuse(exchange, e.code() == ErrorCode.TIMEOUT ? 504 : e.code().httpStatus(), e);
-        } catch (IOException | DagWalkException e) {
-            refuse(exchange, 500, e);
+        } else if (failure instanceof IOException || failure instanceof DagWalkException) {
+            refuse(exchange, 500, failure);
+        } else {
+            throw ClusterException.of(failure);
         }
     }
 

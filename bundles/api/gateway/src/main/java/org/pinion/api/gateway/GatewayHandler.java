@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.ContentResponse;
+import org.pinion.api.common.Download;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.api.gateway.GatewaySettings.Scope;
 import org.pinion.ipld.dag.BlockSource;
@@ -85,11 +86,12 @@ final class GatewayHandler {
                                         .isPresent()));
     }
 
-    void answer(Exchange exchange, RequestHost host, GatewaySettings settings, RequestDeadline deadline)
+    void answer(Download download, RequestHost host, GatewaySettings settings, RequestDeadline deadline)
             throws IOException {
+        Exchange exchange = download.exchange();
         Exchange.Request request = exchange.request();
         if (LinkPath.matches(request)) {
-            answerLink(exchange, host, settings.inClusterScope(), deadline);
+            answerLink(download, host, settings.inClusterScope(), deadline);
             return;
         }
         Mount mount = hosts.mount(host, request.path(), settings, deadline);
@@ -120,7 +122,7 @@ final class GatewayHandler {
         }
         if (format.kind() == ResponseFormat.Kind.IPNS_RECORD) {
             GatewayRequest.contentLocation(exchange, format);
-            sendRecord(exchange, names.record(path.parsed()), deadline.epochSeconds());
+            sendRecord(download, names.record(path.parsed()), deadline.epochSeconds());
             return;
         }
         if (!mount.isIsolated()
@@ -136,7 +138,7 @@ final class GatewayHandler {
                 ? requirePin(cid, isOnlyIfCached(request))
                 : null;
         sendContent(
-                exchange,
+                download,
                 new GatewayRequest.Target(host, mount, path, root, format, deadline.epochSeconds()),
                 pin,
                 settings,
@@ -144,8 +146,9 @@ final class GatewayHandler {
     }
 
     /** The root is the shared CID and not the path to it, so no response has a block or the CID of a parent folder. */
-    private void answerLink(Exchange exchange, RequestHost host, GatewaySettings settings, RequestDeadline deadline)
+    private void answerLink(Download download, RequestHost host, GatewaySettings settings, RequestDeadline deadline)
             throws IOException {
+        Exchange exchange = download.exchange();
         LinkPath link = new LinkPath(exchange.request().path());
         ShareLinks.Grant grant = services.links().get().verify(link.secret);
         if (!grant.label().equals(link.label)) {
@@ -160,18 +163,13 @@ final class GatewayHandler {
         GatewayPath path = GatewayPath.of(mount, link.below);
         IpfsPath shared = IpfsPath.parse(mount.root());
         SiteRoot root = new SiteRoot(shared, List.of(grant.source(), shared), Duration.ZERO, null);
-        try {
-            root.check(services.node().denylist(), path.names());
-            sendContent(
-                    exchange,
-                    new GatewayRequest.Target(host, mount, path, root, format, deadline.epochSeconds()),
-                    requireSharedPin(grant),
-                    settings,
-                    deadline);
-        } catch (HttpStatusException e) {
-            // The denylist names the blocked path, which may begin at a parent folder.
-            throw e.status() == 410 ? new HttpStatusException(410, "this content " + Denylist.REFUSAL) : e;
-        }
+        root.check(services.node().denylist(), path.names());
+        sendContent(
+                download,
+                new GatewayRequest.Target(host, mount, path, root, format, deadline.epochSeconds()),
+                requireSharedPin(grant),
+                settings,
+                deadline);
     }
 
     /** A link serves nothing while its content is unpinned, although the blocks stay until the garbage is collected. */
@@ -194,12 +192,12 @@ final class GatewayHandler {
         }
     }
 
-    private static void sendRecord(Exchange exchange, IpnsRecord record, long nowSeconds) throws IOException {
+    private static void sendRecord(Download download, IpnsRecord record, long nowSeconds) throws IOException {
         byte[] bytes = record.bytes();
         long seconds = Math.max(
                 0, Math.min(record.ttl().toSeconds(), record.validUntil().getEpochSecond() - nowSeconds));
         ContentResponse response = new ContentResponse(
-                exchange, "\"" + Multihash.sha256(bytes).base58() + "\"", "public, max-age=" + seconds, null);
+                download, "\"" + Multihash.sha256(bytes).base58() + "\"", "public, max-age=" + seconds, null);
         if (!response.sendIfNotModified()) {
             response.header("Content-Type", IpnsRecord.MEDIA_TYPE)
                     .header("X-Content-Type-Options", "nosniff")
@@ -210,12 +208,13 @@ final class GatewayHandler {
 
     /** @param pin the pin that contains the root; null if the scope needs none */
     private void sendContent(
-            Exchange exchange,
+            Download download,
             GatewayRequest.Target target,
             @Nullable Pin pin,
             GatewaySettings settings,
             RequestDeadline deadline)
             throws IOException {
+        Exchange exchange = download.exchange();
         Denylist denylist = services.node().denylist();
         Cid root = target.root().path().root();
         boolean cachedOnly = isOnlyIfCached(exchange.request());
@@ -223,16 +222,15 @@ final class GatewayHandler {
         boolean rereads = cachedOnly
                 || exchange.request().method().equals("HEAD")
                 || (pin != null && !PinnedContent.isRecursive(pin));
-        try (GatewayBlocks origin = new GatewayBlocks(services, settings, fetched, root);
-                BlockFetcher fetcher =
-                        new BlockFetcher(origin, deadline, cachedOnly || settings.scope() == Scope.LOCAL);
-                BlockFetcher local = new BlockFetcher(origin, deadline, true)) {
-            BlockSource blocks = pin == null ? fetcher : pinned.within(pin, fetcher);
-            BlockSource linked = pin == null ? blocks : pinned.remembering(pin, blocks);
-            ContentReads reads =
-                    new ContentReads(blocks, linked, local, rereads ? LookupCache.NONE : lookups, denylist);
-            new GatewayRequest(exchange, target, reads).answer();
-        }
+        GatewayBlocks origin = new GatewayBlocks(services, settings, fetched, root);
+        download.onEnd(origin::close);
+        BlockFetcher fetcher =
+                download.keep(new BlockFetcher(origin, deadline, cachedOnly || settings.scope() == Scope.LOCAL));
+        BlockFetcher local = download.keep(new BlockFetcher(origin, deadline, true));
+        BlockSource blocks = pin == null ? fetcher : pinned.within(pin, fetcher);
+        BlockSource linked = pin == null ? blocks : pinned.remembering(pin, blocks);
+        ContentReads reads = new ContentReads(blocks, linked, local, rereads ? LookupCache.NONE : lookups, denylist);
+        new GatewayRequest(download, target, reads).answer();
     }
 
     /** Content outside the scope counts as not cached, whether or not the node stores it. */

@@ -27,15 +27,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.ByteRange;
 import org.pinion.api.common.ContentResponse;
+import org.pinion.api.common.Download;
 import org.pinion.api.common.MediaTypes;
+import org.pinion.api.common.ResponseBody;
+import org.pinion.api.common.TarArchive;
 import org.pinion.common.site.RedirectRules;
 import org.pinion.common.site.SiteFiles;
 import org.pinion.common.site.SiteUrl;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.CodecRegistry;
+import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.dag.path.IpfsPath;
-import org.pinion.ipld.dag.tar.UnixFsTar;
-import org.pinion.ipld.dag.tar.UnsafeEntryException;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
 import org.pinion.ipld.dag.unixfs.ResolvedPath;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
@@ -55,6 +57,7 @@ final class GatewayRequest {
     /** The end of the year 9999; HTTP dates cannot express later times. */
     private static final long LATEST_SECONDS = 253_402_300_799L;
 
+    private final Download download;
     private final Exchange exchange;
     private final Exchange.Request request;
     private final Target target;
@@ -80,8 +83,9 @@ final class GatewayRequest {
      */
     record Target(RequestHost host, Mount mount, GatewayPath path, SiteRoot root, ResponseFormat format, long now) {}
 
-    GatewayRequest(Exchange exchange, Target target, ContentReads reads) {
-        this.exchange = exchange;
+    GatewayRequest(Download download, Target target, ContentReads reads) {
+        this.download = download;
+        this.exchange = download.exchange();
         this.request = exchange.request();
         this.target = target;
         this.root = target.root();
@@ -213,7 +217,7 @@ final class GatewayRequest {
     }
 
     private ContentResponse response(String etag, String cacheControl, @Nullable Instant modified) {
-        ContentResponse response = new ContentResponse(exchange, etag, cacheControl, modified);
+        ContentResponse response = new ContentResponse(download, etag, cacheControl, modified);
         siteHeaders.forEach(response::header);
         return response.header("Cache-Control", cacheControl)
                 .header("X-Ipfs-Path", path.text().replace('\r', ' ').replace('\n', ' '))
@@ -235,7 +239,7 @@ final class GatewayRequest {
         if (!response.sendIfNotModified()) {
             typed(response, ResponseFormat.Kind.RAW)
                     .disposition(true, cid + ".bin")
-                    .send(reads.linked().get(cid));
+                    .sendBlock(reads.linked(), cid);
         }
     }
 
@@ -257,7 +261,8 @@ final class GatewayRequest {
                 .header("Content-Type", ResponseFormat.Kind.CAR.mediaType() + parameters)
                 .header("Accept-Ranges", "none")
                 .disposition(true, resolved.blocks().get(0) + (names.isEmpty() ? "" : "_" + lastName()) + ".car")
-                .send(out -> export.write(out, end, format, source -> lookup.forArchive(source, names, end)));
+                .send(ResponseBody.archive(
+                        out -> export.open(out, end, format, source -> lookup.forArchive(source, names, end))));
     }
 
     private void tar(Cid cid) throws IOException {
@@ -266,14 +271,10 @@ final class GatewayRequest {
             return;
         }
         reader.stat(cid);
-        typed(response, ResponseFormat.Kind.TAR).disposition(true, cid + ".tar").send(out -> {
-            try {
-                UnixFsReader files = new UnixFsReader(lookup.forArchive(blocks, names, cid));
-                UnixFsTar.write(files, cid, cid.toString(), out, target.now());
-            } catch (UnsafeEntryException e) {
-                throw new HttpStatusException(422, String.valueOf(e.getMessage()));
-            }
-        });
+        typed(response, ResponseFormat.Kind.TAR)
+                .disposition(true, cid + ".tar")
+                .send(TarArchive.of(
+                        new UnixFsReader(lookup.forArchive(blocks, names, cid)), cid, cid.toString(), target.now()));
     }
 
     /** A block of JSON or CBOR. None is converted to another codec, as in Kubo (IPIP-524). */
@@ -294,7 +295,7 @@ final class GatewayRequest {
         if (!response.sendIfNotModified()) {
             typed(response, kind)
                     .disposition(!kind.isJson(), cid + (kind.isJson() ? ".json" : ".cbor"))
-                    .send(reads.linked().get(cid));
+                    .sendBlock(reads.linked(), cid);
         }
     }
 
@@ -390,8 +391,7 @@ final class GatewayRequest {
         if (type != null) {
             response.header("Content-Type", type);
         }
-        ByteRange sent = range;
-        ContentResponse.Content content = out -> reader.copy(cid, sent.from(), sent.length(), out);
+        ResponseBody content = ResponseBody.file(reader, cid, range);
         named(response, name.isEmpty() ? cid.toString() : name)
                 .send(compresses ? SiteCompression.compress(content) : content);
     }
@@ -416,7 +416,7 @@ final class GatewayRequest {
             file(index, cid, "index.html");
         } else {
             UnixFsReader entries = new UnixFsReader(reads.linked());
-            page("DirIndex", cid, out -> new ListingPage(target.mount(), path).write(cid, entries, out));
+            page("DirIndex", cid, out -> new ListingPage(target.mount(), path).open(cid, entries, out));
         }
     }
 
@@ -427,18 +427,18 @@ final class GatewayRequest {
             page(
                     "DagIndex",
                     cid,
-                    out -> new DagPage(target.mount())
-                            .write(path.text(), cid, CodecRegistry.require(cid.codec()), data, out));
+                    out -> StepwiseTask.of(() -> new DagPage(target.mount())
+                            .write(path.text(), cid, CodecRegistry.require(cid.codec()), data, out)));
         }
     }
 
-    private void page(String kind, Cid cid, ContentResponse.Content content) throws IOException {
+    private void page(String kind, Cid cid, ResponseBody.Generator content) throws IOException {
         ContentResponse response =
                 response("\"" + kind + "-" + PAGE_VERSION + "_CID-" + cid + "\"", root.pageCaching(), null);
         if (!response.sendIfNotModified()) {
             response.header("Content-Type", MediaTypes.HTML)
                     .header("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
-                    .send(content);
+                    .send(ResponseBody.page(content));
         }
     }
 

@@ -43,7 +43,7 @@ record GatewaySettings(
         Map<String, String> sites,
         Set<String> subdomainHosts,
         DnsLinkHosts dnsLinkHosts,
-        int maxRequests,
+
         long cacheBytes) {
     private static final Pattern HOST = Pattern.compile("[a-z0-9_-]{1,63}(\\.[a-z0-9_-]{1,63})*");
     private static final Pattern CLUSTER_NAME = Pattern.compile("[^/\\s]+");
@@ -88,7 +88,6 @@ record GatewaySettings(
                 section.containsKey(ClusterConfig.PRIVATE_PROPERTY)
                         ? DnsLinkHosts.NONE
                         : DnsLinkHosts.valueOf(values.text("dnslink_hosts").toUpperCase(Locale.ROOT)),
-                values.count("max_concurrent_requests"),
                 cache.isEmpty()
                         ? -1
                         : Math.min(ByteSize.parse(cache), Runtime.getRuntime().maxMemory() / 4));
@@ -134,7 +133,7 @@ record GatewaySettings(
 
     /** These settings for a request that may read only what the cluster pins. */
     GatewaySettings inClusterScope() {
-        return new GatewaySettings(Scope.CLUSTER, sites, subdomainHosts, dnsLinkHosts, maxRequests, cacheBytes);
+        return new GatewaySettings(Scope.CLUSTER, sites, subdomainHosts, dnsLinkHosts, cacheBytes);
     }
 
     /** Whether the operator has listed a name as the target of a site. */

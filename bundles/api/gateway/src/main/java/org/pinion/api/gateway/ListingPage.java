@@ -17,6 +17,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import org.pinion.common.site.UrlText;
+import org.pinion.ipld.dag.StepwiseTask;
+import org.pinion.ipld.dag.unixfs.DirectoryEntry;
+import org.pinion.ipld.dag.unixfs.DirectoryIterator;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -30,8 +33,8 @@ final class ListingPage {
         this.path = path;
     }
 
-    /** Writes the page row by row. */
-    void write(Cid cid, UnixFsReader reader, OutputStream out) throws IOException {
+    /** Begins the page, and returns the task that writes it row by row. */
+    StepwiseTask open(Cid cid, UnixFsReader reader, OutputStream out) throws IOException {
         if (mount.isLink()) {
             String title = "Index of " + mount.label()
                     + path.text().substring(mount.root().length());
@@ -44,15 +47,21 @@ final class ListingPage {
         if (!path.names().isEmpty()) {
             text(out, "<tr><td>" + link(here + "..", "..") + "</td><td></td><td></td></tr>\n");
         }
-        reader.forEachEntry(cid, entry -> {
+        DirectoryIterator entries = reader.entries(cid);
+        return () -> {
+            DirectoryEntry entry = entries.next();
+            if (entry == null) {
+                text(out, "</table>\n");
+                end(out);
+                return false;
+            }
             String name = UrlText.encode(entry.name());
             text(
                     out,
                     "<tr><td>" + link(here + name, entry.name()) + "</td><td>" + entry.cumulativeBytes() + "</td><td>"
                             + cidLink(mount, entry.cid(), "?filename=" + name) + "</td></tr>\n");
-        });
-        text(out, "</table>\n");
-        end(out);
+            return true;
+        };
     }
 
     private String rootUrl() {

@@ -13,14 +13,13 @@
  */
 package org.pinion.api.gateway;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.compression.gzip.GzipCompression;
 import org.eclipse.jetty.http.QuotedQualityCSV;
 import org.jspecify.annotations.Nullable;
-import org.pinion.api.common.ContentResponse;
+import org.pinion.api.common.ResponseBody;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.http.Exchange;
 
 /** Decides which files of published sites are compressed, and compresses them. Thread-safe. */
@@ -58,38 +57,9 @@ final class SiteCompression {
                 && codings.getValues().stream().anyMatch("gzip"::equalsIgnoreCase);
     }
 
-    /** The content in gzip. One that fails gets no trailer, and no header either unless it has written something. */
-    static ContentResponse.Content compress(ContentResponse.Content content) {
-        return out -> {
-            Encoder encoder = new Encoder(out);
-            content.writeTo(encoder);
-            encoder.started().close();
-        };
-    }
-
-    private static final class Encoder extends OutputStream {
-        private final OutputStream out;
-        private @Nullable OutputStream gzip;
-
-        Encoder(OutputStream out) {
-            this.out = out;
-        }
-
-        OutputStream started() throws IOException {
-            if (gzip == null) {
-                gzip = GZIP.newEncoderOutputStream(out);
-            }
-            return gzip;
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            started().write(value);
-        }
-
-        @Override
-        public void write(byte[] data, int offset, int length) throws IOException {
-            started().write(data, offset, length);
-        }
+    /** The content in gzip. It is a part of a page, whatever its size. */
+    static ResponseBody compress(ResponseBody content) {
+        return new ResponseBody(MemoryUse.PAGE, content.reservedBytes(), false, content.writer())
+                .compressed(GZIP::newEncoderOutputStream);
     }
 }

@@ -38,7 +38,6 @@ class GatewaySettingsTest {
                 Map.of("www.blog.example", "blog", "blog.example", "blog", "docs.example", "/ipns/listed"),
                 Set.of("gateway.example"),
                 GatewaySettings.DnsLinkHosts.NONE,
-                1,
                 0);
 
         assertThat(settings.link(name, key, port, hasTls)).isEqualTo(Optional.ofNullable(link));

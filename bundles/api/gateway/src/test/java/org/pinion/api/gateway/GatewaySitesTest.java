@@ -186,7 +186,7 @@ class GatewaySitesTest {
     }
 
     @Test
-    void requestsBeyondTheLimitGet429AndTheLocalScopeFetchesNothing() throws Exception {
+    void theFormerLimitOfRequestsHasNoEffectAndTheLocalScopeFetchesNothing() throws Exception {
         int single = node.openGateway(Map.of("max.concurrent.requests", 1));
         String missing = "/ipfs/" + RunningNode.NOBODY_HAS;
         Callable<Integer> waiting =
@@ -194,7 +194,7 @@ class GatewaySitesTest {
         FutureTask<Integer> first = new FutureTask<>(waiting);
         new Thread(first).start();
 
-        assertThat(List.of(waiting.call(), first.get())).containsExactlyInAnyOrder(429, 504);
+        assertThat(List.of(waiting.call(), first.get())).containsExactly(504, 504);
         int local = node.openGateway(Map.of("scope", "local"));
         assertThat(RawResponse.get(local, "localhost", missing).status()).isEqualTo(404);
         assertThat(RawResponse.get(local, "localhost", "/ipfs/" + site + "/").body())

@@ -36,6 +36,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
@@ -130,6 +131,16 @@ public final class IpfsProxy implements HttpApi {
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
         return ProxyCommand.requirement(request);
+    }
+
+    /** What is forwarded needs no more than one buffer here. */
+    @Override
+    public Optional<MemoryUse> memoryUse(@Nullable Route route, Exchange.Request request) {
+        return switch (ProxyCommand.of(request).kind()) {
+            case ADD -> Optional.of(MemoryUse.UPLOAD);
+            case PIN_LS -> Optional.of(MemoryUse.LISTING);
+            default -> Optional.empty();
+        };
     }
 
     @Override

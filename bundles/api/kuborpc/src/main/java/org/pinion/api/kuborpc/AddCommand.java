@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
+import org.pinion.common.FolderMemory;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.dag.DagRoot;
@@ -43,7 +44,6 @@ import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 
 /** {@code add}: files and folders of the body become blocks of the node. */
 final class AddCommand {
-    private static final int MAX_ENTRIES = 200_000;
 
     private final EmbeddedNode node;
     private final PinBackend pins;
@@ -93,8 +93,9 @@ final class AddCommand {
         if (!options.emptyFolders()) {
             source = new FullFolders(source, !options.wrap());
         }
-        try (Keep keep = node.blocks().keep()) {
-            new Session(call, options, options.onlyHash() ? null : keep).run(source);
+        try (Keep keep = node.blocks().keep();
+                FolderMemory memory = new FolderMemory(call.memory())) {
+            new Session(call, options, options.onlyHash() ? null : keep).run(source, memory);
         }
     }
 
@@ -112,7 +113,7 @@ final class AddCommand {
         private final boolean progress;
         private final List<Block> group = new ArrayList<>();
         private int groupBytes;
-        private int entries;
+
         /** What the answers are about; null when a folder is put around everything. */
         private @Nullable Entry top;
 
@@ -126,7 +127,7 @@ final class AddCommand {
             cids = call.cids();
         }
 
-        void run(AddSource source) throws IOException {
+        void run(AddSource source, FolderMemory memory) throws IOException {
             boolean wrap = options.wrap();
             DirectoryTree tree = wrap ? new DirectoryTree(options.dag()) : null;
             if (tree != null) {
@@ -136,10 +137,7 @@ final class AddCommand {
             int files = 0;
             for (Entry entry = source.next(); entry != null; entry = source.next()) {
                 files++;
-                if (++entries > MAX_ENTRIES) {
-                    throw new KuboApiException(
-                            "one add may have " + MAX_ENTRIES + " files and folders; add them in parts");
-                }
+                memory.add(entry.path());
                 int slash = entry.path().indexOf('/');
                 String name = slash < 0 ? entry.path() : entry.path().substring(0, slash);
                 if (wrap && tree != null) {

@@ -14,12 +14,12 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.ByteRange;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
@@ -57,13 +57,14 @@ final class BlockCommands {
     }
 
     private void get(KuboCall call) throws IOException {
-        byte[] data;
-        try (BlockFetcher blocks = call.blocks(node)) {
-            data = blocks.get(PathArgument.resolve(call.path(call.arg("cid")), blocks));
-        }
-        try (OutputStream out = Reply.bytes(call, "application/vnd.ipld.raw", -1)) {
-            out.write(data);
-        }
+        BlockFetcher blocks = call.download().keep(call.blocks(node));
+        Cid cid = PathArgument.resolve(call.path(call.arg("cid")), blocks);
+        byte[] data = blocks.get(cid);
+        Reply.bytes(
+                call,
+                "application/vnd.ipld.raw",
+                -1,
+                call.download().block(blocks, cid, data, new ByteRange(0, data.length)));
     }
 
     private void stat(KuboCall call) throws IOException {

@@ -15,7 +15,6 @@ package org.pinion.api.kuborpc;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,9 +77,7 @@ final class DagCommands {
             }
             data = KuboCodecs.encode(codec, value);
         }
-        try (OutputStream out = Reply.bytes(call, "text/plain", -1)) {
-            out.write(data);
-        }
+        Reply.bytes(call, "text/plain", data);
     }
 
     private void resolve(KuboCall call) throws IOException {
@@ -195,16 +192,17 @@ final class DagCommands {
             throw new KuboApiException("--local-only implies --offline and cannot be combined with --offline=false;"
                     + " please drop one of them");
         }
-        try (BlockFetcher blocks = new BlockFetcher(node, call.deadline(), localOnly || call.flag("offline", false))) {
-            Cid root = PathArgument.resolve(call.path(call.arg("root")), blocks);
-            blocks.get(root);
-            VisitedCids visited = new VisitedCids();
-            DagWalker walker = new DagWalker(blocks, cid -> visited.add(cid) && (!localOnly || isLocal(cid)));
-            try (OutputStream out = Reply.bytes(call, CarArchive.MEDIA_TYPE, -1)) {
-                CarArchive.write(
-                        walker, root, cid -> !localOnly || cid.multihash().code() != Multihash.IDENTITY, out);
-            }
-        }
+        BlockFetcher blocks =
+                call.download().keep(new BlockFetcher(node, call.deadline(), localOnly || call.flag("offline", false)));
+        Cid root = PathArgument.resolve(call.path(call.arg("root")), blocks);
+        blocks.get(root);
+        VisitedCids visited = new VisitedCids();
+        DagWalker walker = new DagWalker(blocks, cid -> visited.add(cid) && (!localOnly || isLocal(cid)));
+        Reply.bytes(
+                call,
+                CarArchive.MEDIA_TYPE,
+                -1,
+                CarArchive.of(walker, root, cid -> !localOnly || cid.multihash().code() != Multihash.IDENTITY));
     }
 
     private boolean isLocal(Cid cid) {

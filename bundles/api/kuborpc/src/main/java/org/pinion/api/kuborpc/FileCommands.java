@@ -23,12 +23,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.ByteRange;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
+import org.pinion.api.common.ResponseBody;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
+import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.ipld.dag.unixfs.DirectoryEntry;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
@@ -70,38 +73,40 @@ final class FileCommands {
             throw new KuboApiException("cannot specify negative length");
         }
         List<String> paths = call.args("ipfs-path");
-        try (BlockFetcher blocks = call.blocks(node)) {
-            UnixFsReader reader = new UnixFsReader(blocks);
-            List<Cid> files = new ArrayList<>();
-            long total = 0;
-            for (String path : paths) {
-                Cid cid = PathArgument.resolve(call.path(path), blocks);
-                UnixFsStat stat = reader.stat(cid);
-                total += stat.type() == UnixFsType.SYMLINK ? stat.fileBytes() : fileBytes(stat);
-                files.add(cid);
-            }
-            long sent = Math.max(0, Math.min(total - offset, limited ? length : Long.MAX_VALUE));
-            try (OutputStream out = Reply.bytes(call, "text/plain", sent)) {
-                long skip = offset;
-                long left = sent;
-                for (Cid file : files) {
-                    UnixFsStat stat = reader.stat(file);
-                    long size = stat.fileBytes();
-                    if (skip >= size) {
-                        skip -= size;
-                        continue;
-                    }
-                    long part = Math.min(left, size - skip);
-                    if (stat.type() == UnixFsType.SYMLINK) {
-                        out.write(reader.symlinkBytes(file), (int) skip, (int) part);
-                    } else {
-                        reader.copy(file, skip, part, out);
-                    }
-                    left -= part;
-                    skip = 0;
-                }
-                out.flush();
-            }
+        BlockFetcher blocks = call.download().keep(call.blocks(node));
+        UnixFsReader reader = new UnixFsReader(blocks);
+        List<CatFile> files = new ArrayList<>();
+        long total = 0;
+        for (String path : paths) {
+            Cid cid = PathArgument.resolve(call.path(path), blocks);
+            UnixFsStat stat = reader.stat(cid);
+            boolean isLink = stat.type() == UnixFsType.SYMLINK;
+            CatFile file = new CatFile(cid, total, isLink ? stat.fileBytes() : fileBytes(stat), isLink);
+            files.add(file);
+            total += file.size;
+        }
+        long sent = Math.max(0, Math.min(total - offset, limited ? length : Long.MAX_VALUE));
+        Reply.bytes(
+                call,
+                "text/plain",
+                sent,
+                ResponseBody.resumable(
+                        sent,
+                        (out, position) -> StepwiseTask.sequence(files.stream()
+                                .<StepwiseTask.Factory>map(
+                                        file -> () -> file.open(reader, offset + position, offset + sent, out))
+                                .iterator())));
+    }
+
+    /** One of the files that {@code cat} joins; {@code start} is its position among them. */
+    private record CatFile(Cid cid, long start, long size, boolean isLink) {
+        /** Writes its part of the range from {@code from} up to, not including, {@code end}. */
+        StepwiseTask open(UnixFsReader reader, long from, long end, OutputStream out) throws IOException {
+            long skip = Math.max(0, from - start);
+            long part = Math.min(size, end - start) - skip;
+            return isLink && part > 0
+                    ? StepwiseTask.of(() -> out.write(reader.symlinkBytes(cid), (int) skip, (int) part))
+                    : reader.copyStepwise(cid, skip, part, out);
         }
     }
 
@@ -279,17 +284,17 @@ final class FileCommands {
         if (count < 0) {
             throw new KuboApiException("cannot specify negative 'count'");
         }
-        try (BlockFetcher blocks = call.blocks(node)) {
-            Cid cid = immutable(call, call.queryArg("path"), blocks);
-            UnixFsReader reader = new UnixFsReader(blocks);
-            long size = fileBytes(reader.stat(cid));
-            if (offset > size) {
-                throw new KuboApiException("offset was past end of file (" + offset + " > " + size + ")");
-            }
-            try (OutputStream out = Reply.bytes(call, "text/plain", -1)) {
-                reader.copy(cid, offset, Math.min(count, size - offset), out);
-                out.flush();
-            }
+        BlockFetcher blocks = call.download().keep(call.blocks(node));
+        Cid cid = immutable(call, call.queryArg("path"), blocks);
+        UnixFsReader reader = new UnixFsReader(blocks);
+        long size = fileBytes(reader.stat(cid));
+        if (offset > size) {
+            throw new KuboApiException("offset was past end of file (" + offset + " > " + size + ")");
         }
+        Reply.bytes(
+                call,
+                "text/plain",
+                -1,
+                ResponseBody.file(reader, cid, new ByteRange(offset, Math.min(count, size - offset))));
     }
 }

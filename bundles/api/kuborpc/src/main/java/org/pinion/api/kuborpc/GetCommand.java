@@ -14,12 +14,13 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.zip.Deflater;
 import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.ByteRange;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
+import org.pinion.api.common.ResponseBody;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.tar.UnixFsTar;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
@@ -43,38 +44,34 @@ final class GetCommand {
             throw new KuboApiException("compression level must be between 1 and 9");
         }
         IpfsPath path = PathArgument.parse(call.arg("ipfs-path"));
-        try (BlockFetcher blocks = call.blocks(node)) {
-            Cid cid = PathArgument.resolve(call.path(path.toString()), blocks);
-            UnixFsReader reader = new UnixFsReader(blocks);
-            UnixFsStat stat = reader.stat(cid);
-            boolean folder = stat.isDirectory();
-            if (compress && folder && !call.flag("archive", false)) {
-                throw new KuboApiException("file is not regular: compress needs archive for a directory");
-            }
-            List<String> names = path.names();
-            String root = path.namespace() == IpfsPath.Namespace.IPNS
-                    ? path.rootText()
-                    : path.root().toString();
-            String name = names.isEmpty() ? root : names.get(names.size() - 1);
-            if (!compress || call.flag("archive", false)) {
-                UnixFsTar.checkRootName(name, cid);
-            }
-            long size = folder ? stat.cumulativeBytes() : stat.fileBytes();
-            try (OutputStream out = Reply.bytes(call, compress ? "application/gzip" : "application/x-tar", size)) {
-                long now = call.deadline().epochSeconds();
-                if (!compress) {
-                    UnixFsTar.write(reader, cid, name, out, now);
-                    return;
-                }
-                try (GzipOutput zip = new GzipOutput(out, level)) {
-                    if (call.flag("archive", false)) {
-                        UnixFsTar.write(reader, cid, name, zip, now);
-                    } else {
-                        reader.copy(cid, 0, FileCommands.fileBytes(stat), zip);
-                    }
-                    zip.finish();
-                }
-            }
+        BlockFetcher blocks = call.download().keep(call.blocks(node));
+        Cid cid = PathArgument.resolve(call.path(path.toString()), blocks);
+        UnixFsReader reader = new UnixFsReader(blocks);
+        UnixFsStat stat = reader.stat(cid);
+        boolean folder = stat.isDirectory();
+        if (compress && folder && !call.flag("archive", false)) {
+            throw new KuboApiException("file is not regular: compress needs archive for a directory");
         }
+        List<String> names = path.names();
+        String root = path.namespace() == IpfsPath.Namespace.IPNS
+                ? path.rootText()
+                : path.root().toString();
+        String name = names.isEmpty() ? root : names.get(names.size() - 1);
+        if (!compress || call.flag("archive", false)) {
+            UnixFsTar.checkRootName(name, cid);
+        }
+        long size = folder ? stat.cumulativeBytes() : stat.fileBytes();
+        long now = call.deadline().epochSeconds();
+        ResponseBody body = compress && !call.flag("archive", false)
+                ? ResponseBody.file(reader, cid, new ByteRange(0, FileCommands.fileBytes(stat)))
+                : ResponseBody.archive(out -> UnixFsTar.writeStepwise(reader, cid, name, out, now));
+        if (compress) {
+            body = body.compressed(out -> {
+                GzipOutput zip = new GzipOutput(out, level);
+                call.download().onEnd(zip::release);
+                return zip;
+            });
+        }
+        Reply.bytes(call, compress ? "application/gzip" : "application/x-tar", size, body);
     }
 }

@@ -17,12 +17,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.zip.GZIPOutputStream;
 
-/**
- * A gzip stream whose trailer is written only by {@link #finish}. The JDK's stream also writes it in {@code close}, which
- * makes the output of a failed copy look complete. For one thread.
- */
+/** A gzip stream with a level of compression. For one thread. */
 final class GzipOutput extends GZIPOutputStream {
-    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int BUFFER_BYTES = 16 << 10;
 
     /** @param level as for {@link java.util.zip.Deflater#setLevel} */
     GzipOutput(OutputStream out, int level) throws IOException {
@@ -30,9 +27,8 @@ final class GzipOutput extends GZIPOutputStream {
         def.setLevel(level);
     }
 
-    /** Releases the compressor and leaves the underlying stream open. */
-    @Override
-    public void close() {
+    /** Releases the compressor without writing the trailer, which would make the output of a failed copy look complete. */
+    void release() {
         def.end();
     }
 }

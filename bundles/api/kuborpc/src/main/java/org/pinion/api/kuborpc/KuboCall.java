@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
+import org.pinion.api.common.Download;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
@@ -32,6 +33,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.http.CidText;
 import org.pinion.spi.http.CommandArguments;
 import org.pinion.spi.http.Exchange;
@@ -80,7 +82,9 @@ final class KuboCall {
     /** Those that Kubo knows. All but {@code text} are answered in JSON. */
     private static final Set<String> ENCODINGS = Set.of("", "json", "text", "textnl", "xml", "octet-stream");
 
+    private final Download download;
     private final Exchange exchange;
+    private final MemoryBudget memory;
     private final EmbeddedNode node;
     private final TextEncoding.@Nullable Encoder textEncoder;
     private final List<String> given;
@@ -88,9 +92,11 @@ final class KuboCall {
     private final RequestDeadline deadline;
 
     /** @param given what stands before the arguments of the query: {@code /api/v0/cat/<cid>} is one more way to say it */
-    KuboCall(Exchange exchange, String command, List<String> given, EmbeddedNode node, Executors executors) {
+    KuboCall(Download download, String command, List<String> given, EmbeddedNode node, Executors executors) {
         this.node = node;
-        this.exchange = exchange;
+        this.download = download;
+        this.exchange = download.exchange();
+        this.memory = executors.memory();
         String encoding = encoding(exchange.request());
         if (!ENCODINGS.contains(encoding)) {
             throw new UsageException("invalid encoding: " + encoding);
@@ -100,6 +106,14 @@ final class KuboCall {
         this.query = Stream.concat(given.stream(), exchange.request().query().getOrDefault("arg", List.of()).stream())
                 .toList();
         this.deadline = deadline(option("timeout", ""), executors).endingWith(exchange);
+    }
+
+    Download download() {
+        return download;
+    }
+
+    MemoryBudget memory() {
+        return memory;
     }
 
     Exchange exchange() {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +30,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.common.ClientGoneException;
+import org.pinion.api.common.Download;
+import org.pinion.api.common.Downloads;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
 import org.pinion.api.common.KuboApiException;
@@ -41,7 +44,7 @@ import org.pinion.spi.access.Requirement;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.Workers;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
@@ -72,8 +75,19 @@ public final class KuboRpcApi implements HttpApi {
     private static final String PREFIX = "/api/v0/";
     private static final List<String> EXPOSED = List.of("X-Stream-Output", "X-Chunked-Output", "X-Content-Length");
     private static final int MAX_RUNNING = 64;
-    private static final int MAX_WAITING = 256;
-    private static final String BUSY = MAX_RUNNING + " commands run already and " + MAX_WAITING + " wait";
+    private static final Map<String, MemoryUse> MEMORY_USES = Map.of(
+            "add",
+            MemoryUse.UPLOAD,
+            "block/put",
+            MemoryUse.UPLOAD,
+            "dag/put",
+            MemoryUse.UPLOAD,
+            "dag/import",
+            MemoryUse.UPLOAD,
+            "pin/ls",
+            MemoryUse.LISTING,
+            "refs/local",
+            MemoryUse.LISTING);
 
     private final HttpSettings settings;
     private final Access access;
@@ -82,7 +96,7 @@ public final class KuboRpcApi implements HttpApi {
     private final EmbeddedNode node;
     private final Parts parts;
     private final UserCommands userCommands;
-    private final Workers workers;
+    private final Downloads downloads;
     private final Dormant<Map<String, Command>> commands;
 
     /** Checks the section. */
@@ -101,7 +115,7 @@ public final class KuboRpcApi implements HttpApi {
         node = new EmbeddedNode(context);
         parts = new Parts(context);
         userCommands = new UserCommands(parts, executors, profile);
-        workers = executors.workers("api.kuborpc", MAX_RUNNING, MAX_WAITING);
+        downloads = new Downloads("api.kuborpc", MAX_RUNNING, executors);
         NodeKeystore keys = new NodeKeystore(folder.own().resolve("ipfs"));
         KeyPublisher publisher = new KeyPublisher(keys, node::ipns, parts, executors);
         commands = new Dormant<>(() -> declareCommands(section, profile, keys, publisher));
@@ -140,7 +154,7 @@ public final class KuboRpcApi implements HttpApi {
     void close() {
         node.close();
         parts.close();
-        workers.close();
+        downloads.close();
     }
 
     /** The import profile of the section, checked here, so that a wrong one is named at the start and not with every add. */
@@ -222,6 +236,11 @@ public final class KuboRpcApi implements HttpApi {
         return invocation == null ? Requirement.ADMIN : CommandRequirements.of(invocation.command.name(), request);
     }
 
+    @Override
+    public Optional<MemoryUse> memoryUse(@Nullable Route route, Exchange.Request request) {
+        return Optional.ofNullable(find(request)).map(invocation -> MEMORY_USES.get(invocation.command.name()));
+    }
+
     /** @param segment the argument that was given as the last segment of the path; null if there is none */
     private record Invocation(Command command, @Nullable String segment) {}
 
@@ -247,38 +266,43 @@ public final class KuboRpcApi implements HttpApi {
         } else {
             Invocation invocation = find(exchange.request());
             if (invocation != null) {
-                return Exchanges.submit(workers, BUSY, () -> answer(exchange, invocation.command, invocation.segment));
+                Downloads.Handler handler = download -> answer(download, invocation.command, invocation.segment);
+                Downloads.FailureHandler failures = failure -> report(exchange, invocation.command, failure);
+                // The server's reservation lasts only while this method runs.
+                return MEMORY_USES.containsKey(invocation.command.name())
+                        ? downloads.serveHere(exchange, handler, failures)
+                        : downloads.serve(exchange, handler, failures);
             }
             Exchanges.sendText(exchange, 404, "404 page not found");
         }
         return CompletableFuture.completedFuture(null);
     }
 
-    private void answer(Exchange exchange, Command command, @Nullable String segment) throws IOException {
-        try {
-            KuboCall call = new KuboCall(
-                    exchange, command.name(), segment == null ? List.of() : List.of(segment), node, executors);
-            if (!userCommands.run(call, command.name(), segment)) {
-                command.handler().run(call);
-            }
-        } catch (UsageException e) {
-            if (exchange.isCommitted()) {
-                Reply.error(exchange, 400, String.valueOf(e.getMessage()));
-            } else {
-                Exchanges.sendText(exchange, 400, String.valueOf(e.getMessage()));
-            }
-        } catch (ClientGoneException e) {
+    private void answer(Download download, Command command, @Nullable String segment) throws Exception {
+        KuboCall call =
+                new KuboCall(download, command.name(), segment == null ? List.of() : List.of(segment), node, executors);
+        if (!userCommands.run(call, command.name(), segment)) {
+            command.handler().run(call);
+        }
+    }
+
+    private static void report(Exchange exchange, Command command, Exception failure) throws IOException {
+        if (failure instanceof UsageException && exchange.isCommitted()) {
+            Reply.error(exchange, 400, String.valueOf(failure.getMessage()));
+        } else if (failure instanceof UsageException) {
+            Exchanges.sendText(exchange, 400, String.valueOf(failure.getMessage()));
+        } else if (failure instanceof ClientGoneException e) {
             throw e.toClusterException();
-        } catch (ClusterException e) {
+        } else if (failure instanceof ClusterException e) {
             int status = e.code() == ErrorCode.NOT_SUPPORTED
                     ? e.code().httpStatus()
                     : KuboReplies.status(exchange.caller(), e);
             failed(exchange, command, status, e);
-        } catch (InterruptedException e) {
+        } else if (failure instanceof InterruptedException) {
             Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "the API is closing", e);
-        } catch (Exception e) {
-            failed(exchange, command, 500, e);
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "the API is closing", failure);
+        } else {
+            failed(exchange, command, 500, failure);
         }
     }
 

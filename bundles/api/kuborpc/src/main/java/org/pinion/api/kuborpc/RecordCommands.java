@@ -14,7 +14,6 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -83,7 +82,7 @@ final class RecordCommands {
     private void routingGet(KuboCall call) throws IOException {
         byte[] record = get(call, routingKey(call.queryArgs("key").get(0)));
         if (KuboCall.encoding(call.exchange().request()).equals("text")) {
-            send(call, "text/plain", record);
+            Reply.bytes(call, "text/plain", record);
         } else {
             Reply.Values out = Reply.values(call);
             out.now(event(Base64.getEncoder().encodeToString(record), ""));
@@ -91,13 +90,7 @@ final class RecordCommands {
     }
 
     private void nameGet(KuboCall call) throws IOException {
-        send(call, IpnsRecord.MEDIA_TYPE, get(call, name(call.queryArg("name"))));
-    }
-
-    private static void send(KuboCall call, String mediaType, byte[] record) throws IOException {
-        try (OutputStream out = Reply.bytes(call, mediaType, -1)) {
-            out.write(record);
-        }
+        Reply.bytes(call, IpnsRecord.MEDIA_TYPE, get(call, name(call.queryArg("name"))));
     }
 
     /** Like Kubo, it asks the network every time. A local name is returned if the network has nothing better. */

@@ -13,14 +13,14 @@
  */
 package org.pinion.api.kuborpc;
 
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.ByteRange;
 import org.pinion.api.common.Exchanges;
 import org.pinion.api.common.KuboJson;
+import org.pinion.api.common.ResponseBody;
 import org.pinion.spi.http.Exchange;
 
 /** Answers as Kubo gives them: one value, a stream of values, or bytes. Writes wait for the socket. For one thread. */
@@ -46,18 +46,24 @@ final class Reply {
     }
 
     /**
-     * Bytes.
+     * Bytes, which are sent after the command has returned.
      *
      * @param contentBytes how many bytes of content there are, which need not be how many are sent; negative = unknown
      */
-    static OutputStream bytes(KuboCall call, String contentType, long contentBytes) {
+    static void bytes(KuboCall call, String contentType, long contentBytes, ResponseBody body) {
         Exchange exchange = call.exchange();
-        exchange.header("Content-Type", contentType).header("X-Stream-Output", "1");
-        if (contentBytes >= 0) {
-            exchange.header("X-Content-Length", Long.toString(contentBytes));
-        }
-        exchange.announceTrailer(STREAM_ERROR);
-        return new BufferedOutputStream(new Body(exchange), BUFFER_BYTES);
+        call.download().send(body, () -> {
+            exchange.header("Content-Type", contentType).header("X-Stream-Output", "1");
+            if (contentBytes >= 0) {
+                exchange.header("X-Content-Length", Long.toString(contentBytes));
+            }
+            exchange.announceTrailer(STREAM_ERROR);
+        });
+    }
+
+    /** Bytes that exist only in memory. */
+    static void bytes(KuboCall call, String contentType, byte[] data) {
+        bytes(call, contentType, -1, ResponseBody.bytes(data, new ByteRange(0, data.length)));
     }
 
     /** A failure, as far as it can still be told. */
@@ -73,25 +79,6 @@ final class Reply {
                 : KuboJson.line(KuboJson.object("Message", message, "Code", 0, "Type", "error"));
         exchange.header("Content-Length", Integer.toString(line.length));
         Exchanges.await(exchange.write(ByteBuffer.wrap(line)));
-    }
-
-    /** The answer's body. */
-    private static final class Body extends OutputStream {
-        private final Exchange exchange;
-
-        Body(Exchange exchange) {
-            this.exchange = exchange;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] data, int offset, int length) throws IOException {
-            Exchanges.await(exchange.write(ByteBuffer.wrap(data, offset, length)));
-        }
     }
 
     /** A stream of values. */

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.CallerPart;
 import org.pinion.ipld.multiformats.Cid;
@@ -62,7 +61,7 @@ import org.pinion.toolkit.internal.VersionedAdder;
 
 /** Adding content. The answer is written while the body is still read. */
 final class AddRoutes {
-    private static final int MAX_ADDS = 64;
+
     private static final int LINE_BYTES = 1024;
     private static final int MAX_BUFFERED_BYTES = 64 << 20;
 
@@ -125,7 +124,6 @@ final class AddRoutes {
     private final Part<VersionedAdder> versionedAdder;
     private final Executors executors;
     private final StorageRoutes storage;
-    private final Semaphore slots = new Semaphore(MAX_ADDS);
 
     AddRoutes(Parts parts, Executors executors, StorageRoutes storage) {
         this.storage = storage;
@@ -150,7 +148,7 @@ final class AddRoutes {
                         .parameters(WaitParameters.ALL)
                         .request(new Payload("multipart/form-data", FILES))
                         .response(Payload.lines(Schemas.ADDED_OUTPUT))
-                        .rawOf(AddRoutes::limited),
+                        .rawOf(AddRoutes::add),
                 Endpoint.post("AddLookup", "/add/lookup", "Tells which blocks of an upload the cluster has")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
@@ -164,19 +162,6 @@ final class AddRoutes {
         // The adder is activated at its first use, and registers the lookups only then.
         lookupProvider.now();
         return lookups.get().lookUp(call.exchange().caller(), Documents.fromMap(call.body(), BlockLookup.class));
-    }
-
-    /** Slow clients must not take all threads of the API. */
-    private CompletionStage<Void> limited(Exchange exchange) throws IOException {
-        if (!slots.tryAcquire()) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, MAX_ADDS + " adds run already, the most at once; try again");
-        }
-        try {
-            return add(exchange);
-        } finally {
-            slots.release();
-        }
     }
 
     private CompletionStage<Void> add(Exchange exchange) throws IOException {

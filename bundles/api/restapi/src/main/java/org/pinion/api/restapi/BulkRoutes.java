@@ -97,6 +97,7 @@ final class BulkRoutes {
                         .response(Payload.lines(Schemas.BULK_RESULT))
                         .rawOf((self, exchange) -> self.change(exchange, false)),
                 Endpoint.get("BulkExport", "/bulk/export", "Exports pins as CSV")
+                        .longList()
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
                         .callerScoped()

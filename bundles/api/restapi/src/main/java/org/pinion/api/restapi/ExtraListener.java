@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
@@ -69,6 +70,11 @@ class ExtraListener implements HttpApi {
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
         return api.requirement(route, request);
+    }
+
+    @Override
+    public Optional<MemoryUse> memoryUse(@Nullable Route route, Exchange.Request request) {
+        return api.memoryUse(route, request);
     }
 
     @Override

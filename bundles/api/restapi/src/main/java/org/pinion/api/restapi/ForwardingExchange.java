@@ -20,9 +20,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.http.Exchange;
 
 /** An exchange with a changed request; everything else goes to the original. */
@@ -63,6 +66,11 @@ class ForwardingExchange implements Exchange {
     @Override
     public void forbidSharedCaching() {
         exchange.forbidSharedCaching();
+    }
+
+    @Override
+    public CompletableFuture<Reservation> reserve(MemoryUse use, long bytes) {
+        return exchange.reserve(use, bytes);
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -69,7 +70,7 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
             long revision,
             EndpointTable table,
             List<Route> routes,
-            Map<List<String>, Requirement> requirements,
+            Map<List<String>, Endpoint> byRoute,
             Set<String> secretParameters,
             List<Problem> problems) {}
 
@@ -253,17 +254,17 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
                             ? executors.clock().instant()
                             : before.get(0).since()));
         }
-        Map<List<String>, Requirement> requirements = new HashMap<>();
+        Map<List<String>, Endpoint> byRoute = new HashMap<>();
         Set<String> secrets = new HashSet<>();
         for (Endpoint endpoint : table.endpoints()) {
-            requirements.put(List.of(endpoint.name(), endpoint.method(), endpoint.path()), endpoint.requirement());
+            byRoute.put(List.of(endpoint.name(), endpoint.method(), endpoint.path()), endpoint);
             secrets.addAll(endpoint.secretParameters());
         }
         return new Snapshot(
                 revision,
                 table,
                 table.endpoints().stream().map(this::route).toList(),
-                requirements,
+                byRoute,
                 Set.copyOf(secrets),
                 problems);
     }
@@ -288,8 +289,11 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
 
     /** A route whose endpoint has just been removed is for administrators. */
     Requirement requirement(Route route) {
-        return current.requirements.getOrDefault(
-                List.of(route.name(), route.method(), route.path()), Requirement.ADMIN);
+        return endpointOf(route).map(Endpoint::requirement).orElse(Requirement.ADMIN);
+    }
+
+    Optional<Endpoint> endpointOf(Route route) {
+        return Optional.ofNullable(current.byRoute.get(List.of(route.name(), route.method(), route.path())));
     }
 
     Set<String> secretParameters() {

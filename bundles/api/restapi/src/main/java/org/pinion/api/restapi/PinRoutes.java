@@ -107,6 +107,7 @@ final class PinRoutes implements AutoCloseable {
     static List<Declaration<PinRoutes>> allocations() {
         return List.of(
                 Endpoint.get("Allocations", "/allocations", "Lists the pin set, ordered by CID")
+                        .longList()
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()

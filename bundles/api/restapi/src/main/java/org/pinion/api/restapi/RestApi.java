@@ -28,6 +28,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
@@ -136,6 +138,11 @@ public final class RestApi implements HttpApi {
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
         return route == null ? Requirement.ADMIN : endpoints.requirement(route);
+    }
+
+    @Override
+    public Optional<MemoryUse> memoryUse(@Nullable Route route, Exchange.Request request) {
+        return Optional.ofNullable(route).flatMap(endpoints::endpointOf).flatMap(Endpoint::memoryUse);
     }
 
     @Override

@@ -60,6 +60,7 @@ final class StateRoutes {
     static List<Declaration<StateRoutes>> declarations() {
         return List.of(
                 Endpoint.get("StateExport", "/state", "Exports a consistent snapshot of the pin set")
+                        .longList()
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
                         .response(Payload.lines(Schemas.PIN))

@@ -110,6 +110,7 @@ final class StatusRoutes {
     static List<Declaration<StatusRoutes>> statuses() {
         return List.of(
                 Endpoint.get("StatusAll", "/pins", "Lists the status of pins on all peers")
+                        .longList()
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()

@@ -33,6 +33,7 @@ import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
 import org.pinion.events.BuiltInEvents;
 import org.pinion.events.MemoryEventLog;
+import org.pinion.exec.ExecutorsComponent;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
@@ -51,6 +52,7 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.EventLog;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.PinIndexes;
@@ -77,6 +79,10 @@ final class RunningApi implements AutoCloseable {
     }
 
     RunningApi(Path folder, Map<String, Object> more, String credentials) {
+        this(folder, more, credentials, new ExecutorsComponent().memory());
+    }
+
+    RunningApi(Path folder, Map<String, Object> more, String credentials, MemoryBudget memory) {
         Map<String, Object> section = new HashMap<>();
         section.put("http.listen.multiaddress", new String[] {"/ip4/127.0.0.1/tcp/0", "/unix" + folder + "/api.sock"});
         section.put("cors.allowed.origins", new String[] {"*"});
@@ -111,7 +117,7 @@ final class RunningApi implements AutoCloseable {
                         Instant.EPOCH,
                         "activation failed: \"x\"")));
         try {
-            server = ApiServer.open(api, InstantSource.fixed(TestExecutors.NOW));
+            server = ApiServer.open(api, InstantSource.fixed(TestExecutors.NOW), memory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

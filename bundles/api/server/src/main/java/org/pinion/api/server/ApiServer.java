@@ -24,7 +24,6 @@ import org.eclipse.jetty.alpn.java.server.JDK9ServerALPNProcessor;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.eclipse.jetty.server.AbstractConnector;
 import org.eclipse.jetty.server.HttpConnectionFactory;
-import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +33,16 @@ import org.pinion.api.server.dispatch.PlainTextErrorHandler;
 import org.pinion.api.server.dispatch.RequestDispatcher;
 import org.pinion.api.server.dispatch.RequestWorkers;
 import org.pinion.api.server.transport.BoundSocket;
+import org.pinion.api.server.transport.ConnectionLimit;
 import org.pinion.api.server.transport.FirstRequestDeadline;
 import org.pinion.api.server.transport.HttpProtocols;
 import org.pinion.api.server.transport.RequestHeadBudget;
 import org.pinion.api.server.transport.SocketConnector;
 import org.pinion.api.server.transport.StreamConnector;
+import org.pinion.common.PeerSize;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.Host;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.slf4j.Logger;
@@ -57,8 +59,6 @@ public final class ApiServer implements RunningServer {
     private static final int MAX_IO_THREADS = 128;
 
     private static final int MIN_IO_THREADS = 1;
-    /** Also bounds the queue of the I/O pool, because a connection has one task at a time. */
-    private static final int MAX_CONNECTIONS = 2048;
 
     /** The total size of all long request heads. Each needs several times its size in memory until its request ends. */
     private static final int LONG_HEADS_BYTES = 8 << 20;
@@ -101,7 +101,21 @@ public final class ApiServer implements RunningServer {
      * @throws IOException if a listener cannot be opened; the message names its address
      */
     public static ApiServer open(HttpApi api, AccessControl access) throws IOException {
-        return open(new ApiHandler(api, access, List::of), api.settings().listen(), List.of());
+        return open(
+                new ApiHandler(api, access, List::of, MemoryBudget.UNLIMITED),
+                api.settings().listen(),
+                List.of());
+    }
+
+    /**
+     * Opens all listeners of an API, or none, with a budget from which its requests reserve their memory.
+     *
+     * @throws IOException if a listener cannot be opened; the message names its address
+     */
+    public static ApiServer open(HttpApi api, InstantSource clock, MemoryBudget memory) throws IOException {
+        AccessControl access = AccessControl.inMemory(clock, List.of(), null);
+        return open(
+                new ApiHandler(api, access, List::of, memory), api.settings().listen(), List.of());
     }
 
     /**
@@ -133,11 +147,13 @@ public final class ApiServer implements RunningServer {
             HttpSettings settings = api.settings();
             int lineBytes = api.maxRequestLineBytes();
             RequestHeadBudget heads = lineBytes > 0 ? new RequestHeadBudget(LONG_HEADS_BYTES) : null;
+            // This also bounds the queue of the I/O pool, because a connection has one task at a time.
+            ConnectionLimit limit = new ConnectionLimit(PeerSize.HTTP_CONNECTIONS.value());
             next = start(own, listeners, lineBytes, (server, http) -> {
                 List<AbstractConnector> connectors = new ArrayList<>();
                 for (BoundSocket listener : listeners) {
-                    connectors.add(
-                            new SocketConnector(server, listener, heads, HttpProtocols.of(api.name(), settings, http)));
+                    connectors.add(new SocketConnector(
+                            server, listener, heads, limit, HttpProtocols.of(api.name(), settings, http)));
                 }
                 return connectors;
             });
@@ -158,7 +174,9 @@ public final class ApiServer implements RunningServer {
      * @throws IllegalStateException if the host already has a handler for the protocol
      */
     public static ApiServer open(HttpApi api, InstantSource clock, Host host) throws IOException {
-        return open(new ApiHandler(api, AccessControl.inMemory(clock, List.of(), null), List::of), host);
+        return open(
+                new ApiHandler(api, AccessControl.inMemory(clock, List.of(), null), List::of, MemoryBudget.UNLIMITED),
+                host);
     }
 
     /** Serves a handler on a libp2p host, and closes its request log on failure. */
@@ -225,7 +243,7 @@ public final class ApiServer implements RunningServer {
         server.setDynamic(false); // a dynamic server treats every handler as a blocking one
         server.setStopAtShutdown(false);
         server.setStopTimeout(0);
-        server.addBean(new NetworkConnectionLimit(MAX_CONNECTIONS, server));
+
         return server;
     }
 

@@ -34,6 +34,7 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.observations.OperationListener;
 
@@ -51,6 +52,7 @@ public final class ClusterHostServers {
 
     private final ServerRegistry servers;
     private final AccessControl access;
+    private final MemoryBudget memory;
     private final Lane retries;
     private final Host host;
     private final Set<HttpApi> apis = new HashSet<>();
@@ -68,6 +70,7 @@ public final class ClusterHostServers {
             @Reference PeerAccess access,
             @Reference(target = "(pinion.host=cluster)") Host host) {
         this.access = access.control();
+        this.memory = executors.memory();
         this.retries = executors.lane("api.server.clusterhost", 1);
         this.servers = new ServerRegistry(bundles, executors.clock(), retries, retries);
         this.host = host;
@@ -117,7 +120,7 @@ public final class ClusterHostServers {
         servers.open(
                 api,
                 before -> new ServerRegistry.Opened(
-                        ApiServer.open(new ApiHandler(api, access, () -> listeners), host), null));
+                        ApiServer.open(new ApiHandler(api, access, () -> listeners, memory), host), null));
     }
 
     @Deactivate

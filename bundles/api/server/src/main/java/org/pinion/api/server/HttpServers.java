@@ -36,6 +36,7 @@ import org.pinion.api.server.dispatch.StoppedApis;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
@@ -53,6 +54,7 @@ public final class HttpServers implements ProblemSource {
 
     private final ServerRegistry servers;
     private final AccessControl access;
+    private final MemoryBudget memory;
     private final Workers closing;
     private final Lane retries;
     /** The bindings of the APIs that are served; guarded by the lock of {@code servers}. */
@@ -68,6 +70,7 @@ public final class HttpServers implements ProblemSource {
     @Activate
     public HttpServers(BundleContext bundles, @Reference Executors executors, @Reference PeerAccess access) {
         this.access = access.control();
+        this.memory = executors.memory();
         this.closing = executors.workers("api.server.closing", 2, MAX_CLOSING);
         this.retries = executors.lane("api.server", MAX_CLOSING);
         this.servers = new ServerRegistry(bundles, executors.clock(), retries, closing);
@@ -125,7 +128,7 @@ public final class HttpServers implements ProblemSource {
     }
 
     private ApiHandler handler(HttpApi api) throws IOException {
-        return new ApiHandler(api, access, () -> listeners, stoppedApis);
+        return new ApiHandler(api, access, () -> listeners, memory, stoppedApis);
     }
 
     /** Returns the servers of other APIs that listen at some of the addresses, each with those addresses. */

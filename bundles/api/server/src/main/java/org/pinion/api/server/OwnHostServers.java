@@ -35,6 +35,7 @@ import org.pinion.libp2p.api.HostSettings;
 import org.pinion.spi.cluster.Versions;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.http.HttpApi;
@@ -52,6 +53,7 @@ public final class OwnHostServers implements ProblemSource {
 
     private final ServerRegistry servers;
     private final AccessControl access;
+    private final MemoryBudget memory;
     private final Lane retries;
     private final HostFactory hosts;
 
@@ -67,6 +69,7 @@ public final class OwnHostServers implements ProblemSource {
             @Reference PeerAccess access,
             @Reference HostFactory hosts) {
         this.access = access.control();
+        this.memory = executors.memory();
         this.retries = executors.lane("api.server.ownhost", MAX_RETRIES);
         this.servers = new ServerRegistry(bundles, executors.clock(), retries, retries);
         this.hosts = hosts;
@@ -138,7 +141,7 @@ public final class OwnHostServers implements ProblemSource {
         Host host = hosts.open(
                 HostSettings.of(own.key()).withListen(own.listen()).withVersions("pinion/" + Versions.FULL, ""));
         try {
-            return new OnHost(own, ApiServer.open(new ApiHandler(api, access, () -> listeners), host), host);
+            return new OnHost(own, ApiServer.open(new ApiHandler(api, access, () -> listeners, memory), host), host);
         } catch (IOException | RuntimeException e) {
             host.close();
             throw e;

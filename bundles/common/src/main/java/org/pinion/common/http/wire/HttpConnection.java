@@ -42,6 +42,7 @@ public final class HttpConnection implements AutoCloseable {
     private static final int TLS_ALERT = 21;
 
     private static final int TLS_MAJOR_VERSION = 3;
+    private static final int PROCESSING = 102;
     private static final int MAX_INTERIM = 16;
     /** How long a server may think about a head before the body is sent all the same. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -51,6 +52,7 @@ public final class HttpConnection implements AutoCloseable {
     private final OutputStream out;
     private boolean anyByte;
     private boolean reusable;
+    private int interimStatus;
     private volatile boolean complete;
     private final boolean once;
     private final String pathPrefix;
@@ -154,7 +156,10 @@ public final class HttpConnection implements AutoCloseable {
         throw new IOException("server sent more than " + MAX_INTERIM + " interim answers");
     }
 
-    /** The answer to a head with {@code Expect}; null = the server wants the body first, or said nothing for a moment. */
+    /**
+     * The answer to a head with {@code Expect}; null = the server wants the body first, or said nothing for a moment. After status 102 it
+     * waits for the server's decision.
+     */
     public @Nullable Answer early(String method) throws IOException {
         channel.readTimeout(PATIENCE);
         in.mark(1);
@@ -167,7 +172,8 @@ public final class HttpConnection implements AutoCloseable {
         } finally {
             channel.readTimeout(Duration.ZERO);
         }
-        return next(method);
+        Answer answer = next(method);
+        return answer == null && interimStatus == PROCESSING ? next(method) : answer;
     }
 
     /** The next head; null = an interim answer. */
@@ -180,6 +186,7 @@ public final class HttpConnection implements AutoCloseable {
         }
         int status = (int) number(parts[1], "status");
         Map<String, List<String>> headers = fields(left);
+        interimStatus = status;
         return status < 200 ? null : new Answer(status, headers, new Body(method, status, headers, parts[0]));
     }
 

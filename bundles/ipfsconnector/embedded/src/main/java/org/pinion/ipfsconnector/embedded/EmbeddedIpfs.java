@@ -30,6 +30,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.common.http.wire.Link;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.DamageRegistry;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
@@ -81,7 +82,6 @@ import org.pinion.spi.health.Reach;
 import org.pinion.spi.health.ReachSource;
 import org.pinion.spi.informer.InformerTicks;
 import org.pinion.spi.informer.InformerTrigger;
-import org.pinion.spi.ipfsconnector.BlocksMadeHere;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
@@ -235,7 +235,7 @@ public final class EmbeddedIpfs
         routes = new NodeRoutingService(
                 network.routing(), settings.announcements(), this::repoOrNull, network::denylist, parts, executors);
         repairs = new DamageJobs(this::repoOrNull, parts, executors);
-        push = new PushService(network, verified -> intake.store(verified, true), executors);
+        push = new PushService(network, intake::storePushed, executors);
         gc = new NodeGc(settings.gc(), new NodeGc.Node(this::repoOrNull, network), parts, executors);
         LocalPins local = new LocalPinService(repos, pins::pinLocally);
         problems = new NodeProblems(
@@ -381,7 +381,7 @@ public final class EmbeddedIpfs
 
     @Override
     public CompletableFuture<Void> putBlocks(Cursor<Block> blocks) {
-        return intake.store(blocks, blocks instanceof BlocksMadeHere);
+        return intake.store(blocks);
     }
 
     @Override

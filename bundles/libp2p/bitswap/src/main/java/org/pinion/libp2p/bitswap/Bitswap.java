@@ -105,8 +105,9 @@ final class Bitswap implements BlockExchange, RestrictedExchange {
         this.workers = executors.workers(name + ".workers", PeerSize.BITSWAP_WORKERS.value(), MAX_WORK_QUEUED);
         this.partners = new Partners(host, lane, table, nanos);
         this.downloads = new ActiveTransfers(host, nanos);
-        this.inbox = new Inbox(settings, workers, new Messages(), nanos);
-        this.responders = new Responders(host, blocks, settings, workers, new Responders.Parts(counters, nanos));
+        this.inbox = new Inbox(settings, workers, new Messages(), nanos, executors.memory());
+        this.responders = new Responders(
+                host, blocks, settings, workers, new Responders.Parts(counters, nanos, executors.memory()));
     }
 
     /** Serves the protocols and takes up the connected peers. */

@@ -14,12 +14,19 @@
 package org.pinion.libp2p.bitswap;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.libp2p.api.ProtocolException;
 import org.pinion.libp2p.api.Stream;
+import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
 
 /**
  * Reads messages with a varint length before each. A message takes memory only when the budget has room for it; whoever
@@ -28,9 +35,17 @@ import org.pinion.libp2p.api.Stream;
 final class FrameReader {
     private static final int MAX_VARINT_BYTES = 5;
 
+    /** Longer than the stalled messages of other nodes can keep the memory. */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
+
     private final Stream stream;
     private final int maxMessageBytes;
-    private final ReceiveBudget budget;
+    private final MemoryBudget budget;
+    private final String owner;
+
+    /** The memory of the messages that are being read or worked off, by the identity of their arrays. */
+    private final Map<byte[], Reservation> reservations = Collections.synchronizedMap(new IdentityHashMap<>(2));
+
     private final SpareArrays arrays;
     private final LongSupplier nanos;
     private ByteBuffer input = ByteBuffer.allocate(0);
@@ -43,11 +58,12 @@ final class FrameReader {
     /** When a message that is not complete yet made its last step; 0 between messages. */
     private volatile long progress;
 
-    FrameReader(Stream stream, int maxMessageBytes, ReceiveBudget budget, SpareArrays arrays, LongSupplier nanos) {
+    FrameReader(Stream stream, int maxMessageBytes, MemoryBudget budget, SpareArrays arrays, LongSupplier nanos) {
         this.arrays = arrays;
         this.stream = stream;
         this.maxMessageBytes = maxMessageBytes;
         this.budget = budget;
+        this.owner = stream.remotePeer().toString();
         this.nanos = nanos;
     }
 
@@ -60,8 +76,11 @@ final class FrameReader {
 
     /** Gives the memory of a message back. */
     void release(byte[] done) {
-        arrays.give(done);
-        budget.release(stream.remotePeer(), done.length);
+        Reservation memory = reservations.remove(done);
+        if (memory != null) {
+            arrays.give(done);
+            memory.close();
+        }
     }
 
     /** Whether a message is under way and nothing came for it since a while. */
@@ -114,10 +133,12 @@ final class FrameReader {
     private CompletableFuture<Void> next() {
         if (lengthKnown && message == null) {
             int bytes = (int) length;
-            return budget.acquire(stream.remotePeer(), bytes).thenRun(() -> {
-                message = arrays.take(bytes);
-                progress = nanos.getAsLong();
-            });
+            return budget.reserve(MemoryUse.BITSWAP_RECEIVE, owner, bytes, MAX_WAIT)
+                    .thenAccept(memory -> {
+                        message = arrays.take(bytes);
+                        reservations.put(message, memory);
+                        progress = nanos.getAsLong();
+                    });
         }
         return stream.read().toCompletableFuture().thenAccept(data -> {
             if (data.isPresent()) {
@@ -171,7 +192,7 @@ final class FrameReader {
         byte[] unfinished = message;
         if (unfinished != null) {
             message = null;
-            budget.release(stream.remotePeer(), unfinished.length);
+            release(unfinished);
         }
         progress = 0;
         result.completeExceptionally(error);

@@ -29,6 +29,7 @@ import org.pinion.libp2p.api.ExchangeSettings;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.ProtocolException;
 import org.pinion.libp2p.api.Stream;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.Workers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,19 +65,17 @@ final class Inbox {
     private final Workers workers;
     private final Handler handler;
     private final LongSupplier nanos;
-    private final ReceiveBudget budget;
+    private final MemoryBudget budget;
     private final SpareArrays arrays = new SpareArrays();
     private final Set<Inbound> open = ConcurrentHashMap.newKeySet();
     private final Map<PeerId, Integer> streams = new HashMap<>();
 
-    Inbox(ExchangeSettings settings, Workers workers, Handler handler, LongSupplier nanos) {
+    Inbox(ExchangeSettings settings, Workers workers, Handler handler, LongSupplier nanos, MemoryBudget budget) {
         this.settings = settings;
         this.workers = workers;
         this.handler = handler;
         this.nanos = nanos;
-        long perPeer = 3L * settings.maxMessageBytes();
-        long all = Math.max(perPeer, Math.min(96L << 20, Runtime.getRuntime().maxMemory() / 6));
-        this.budget = new ReceiveBudget(all, perPeer);
+        this.budget = budget;
     }
 
     /** One stream. */

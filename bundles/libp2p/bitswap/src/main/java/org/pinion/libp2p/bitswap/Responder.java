@@ -22,12 +22,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Reservations;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.bitswap.BitswapMessage.Block;
 import org.pinion.libp2p.bitswap.BitswapMessage.Presence;
+import org.pinion.spi.exec.Reservation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,11 @@ final class Responder {
     private final PeerId peer;
     private final Responders shared;
     private final Ledger ledger;
+    private final String owner;
+
+    /** The memory of the latest message, whose worker may be dropped when the exchange closes. */
+    private volatile CompletableFuture<Reservation> next = CompletableFuture.completedFuture(Reservation.NONE);
+
     private boolean running;
     private boolean closed;
     private long aheadBytes;
@@ -61,6 +68,7 @@ final class Responder {
 
     Responder(PeerId peer, Responders shared) {
         this.peer = peer;
+        this.owner = peer.toString();
         this.shared = shared;
         this.ledger = new Ledger(shared.settings().maxWantsPerPeer());
     }
@@ -70,23 +78,37 @@ final class Responder {
     }
 
     /** Starts a worker if there is something to answer and the peer takes it. */
-    synchronized void kick() {
-        if (running || closed || aheadBytes >= MAX_AHEAD_BYTES || !ledger.hasPending() || !shared.hasRoom()) {
-            return;
+    void kick() {
+        synchronized (this) {
+            if (running || closed || aheadBytes >= MAX_AHEAD_BYTES || !ledger.hasPending()) {
+                return;
+            }
+            running = true;
         }
-        running = shared.begin(this::serve);
+        CompletableFuture<Reservation> wanted = shared.reserve(owner, 2L * TARGET_BYTES);
+        next = wanted;
+        wanted.whenComplete((memory, refusal) -> {
+            if (refusal != null || !shared.begin(() -> serve(memory))) {
+                Reservations.release(wanted);
+                synchronized (this) {
+                    running = false;
+                }
+            }
+        });
     }
 
-    private void serve() {
+    private void serve(Reservation memory) {
+        boolean isSending = false;
         try {
-            Answer answer = new Answer();
+            Answer answer = new Answer(memory);
             for (Ledger.Entry entry = ledger.next(); entry != null; entry = answer.full() ? null : ledger.next()) {
                 look(entry, answer);
             }
-            if (!answer.isEmpty()) {
-                send(answer);
-            }
+            isSending = !answer.isEmpty() && send(answer);
         } finally {
+            if (!isSending) {
+                memory.close();
+            }
             synchronized (this) {
                 running = false;
             }
@@ -137,7 +159,12 @@ final class Responder {
     private static final class Answer {
         final List<Block> blocks = new ArrayList<>();
         final List<Presence> presences = new ArrayList<>();
+        final Reservation memory;
         int blockBytes;
+
+        Answer(Reservation memory) {
+            this.memory = memory;
+        }
 
         void add(Cid cid, byte[] data) {
             blocks.add(new Block(CidPrefix.of(cid), data));
@@ -157,12 +184,13 @@ final class Responder {
         }
     }
 
-    private void send(Answer answer) {
+    /** Returns whether the message is on its way. */
+    private boolean send(Answer answer) {
         CompletableFuture<Stream> to;
         long bytes = answer.blockBytes + (long) answer.presences.size() * PRESENCE_BYTES;
         synchronized (this) {
             if (closed) {
-                return;
+                return false;
             }
             if (aheadBytes == 0) {
                 long now = shared.nanoTime();
@@ -175,11 +203,12 @@ final class Responder {
             aheadBytes += bytes;
             to = stream == null ? open() : stream;
         }
-        shared.held(bytes);
+        answer.memory.resize(bytes);
         if (!answer.blocks.isEmpty()) {
             shared.uploading(peer);
         }
         transmit(to, answer, bytes, to.isDone());
+        return true;
     }
 
     /**
@@ -198,7 +227,7 @@ final class Responder {
                 aheadBytes -= bytes;
                 progressAt = shared.nanoTime();
             }
-            shared.released(bytes);
+            answer.memory.close();
             if (error == null) {
                 kick();
             } else {
@@ -283,6 +312,7 @@ final class Responder {
             stream = null;
         }
         ledger.clear();
+        Reservations.release(next);
         if (open != null) {
             open.thenAccept(opened -> opened.reset(Stream.RESET_NONE));
         }

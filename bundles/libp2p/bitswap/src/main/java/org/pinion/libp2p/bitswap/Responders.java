@@ -17,10 +17,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.Cid;
@@ -30,14 +29,13 @@ import org.pinion.libp2p.api.ExchangeBlockstore;
 import org.pinion.libp2p.api.ExchangeSettings;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.bitswap.BitswapMessage.Want;
+import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.exec.Workers;
 
-/** Answers all peers, within one memory limit for all of them. Any thread. */
+/** Answers all peers, within the memory budget. Any thread. */
 final class Responders {
-    /** What was read for all peers but not yet taken by them. */
-    private static final long MAX_HELD_BYTES =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
-
     private static final Duration NO_PROGRESS = Duration.ofSeconds(60);
 
     private final Host host;
@@ -47,8 +45,7 @@ final class Responders {
     private final Counters counters;
     private final LongSupplier nanos;
     private final Map<PeerId, Responder> responders = new ConcurrentHashMap<>();
-    private final AtomicLong heldBytes = new AtomicLong();
-    private final AtomicBoolean someWait = new AtomicBoolean();
+    private final MemoryBudget memory;
     private final ActiveTransfers uploads;
     private volatile boolean closed;
 
@@ -59,11 +56,12 @@ final class Responders {
         this.workers = workers;
         this.counters = parts.counters();
         this.nanos = parts.nanos();
+        this.memory = parts.memory();
         this.uploads = new ActiveTransfers(host, nanos);
     }
 
-    /** Counters and clock. */
-    record Parts(Counters counters, LongSupplier nanos) {}
+    /** Counters, clock and memory. */
+    record Parts(Counters counters, LongSupplier nanos, MemoryBudget memory) {}
 
     /** A peer changed its want list. */
     void receive(PeerId peer, List<Want> wants, boolean full) {
@@ -132,22 +130,9 @@ final class Responders {
 
     // ---- for the single responders ----
 
-    boolean hasRoom() {
-        if (heldBytes.get() < MAX_HELD_BYTES) {
-            return true;
-        }
-        someWait.set(true);
-        return heldBytes.get() < MAX_HELD_BYTES;
-    }
-
-    void held(long bytes) {
-        heldBytes.addAndGet(bytes);
-    }
-
-    void released(long bytes) {
-        if (heldBytes.addAndGet(-bytes) < MAX_HELD_BYTES && someWait.getAndSet(false)) {
-            responders.values().forEach(Responder::kick);
-        }
+    /** The wait is longer than peers that take nothing can keep the memory. */
+    CompletableFuture<Reservation> reserve(String owner, long bytes) {
+        return memory.reserve(MemoryUse.BITSWAP_SEND, owner, bytes, NO_PROGRESS.multipliedBy(2));
     }
 
     void uploading(PeerId peer) {

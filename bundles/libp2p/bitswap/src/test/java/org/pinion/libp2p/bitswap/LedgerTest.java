@@ -18,12 +18,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.bitswap.BitswapMessage.Want;
 
 class LedgerTest {
@@ -100,22 +98,5 @@ class LedgerTest {
         Ledger.Entry entry = Objects.requireNonNull(ledger.next());
         assertThat(entry.haveOnly).isFalse();
         assertThat(ledger.next()).isNull();
-    }
-
-    @Test
-    void memoryForMessagesIsGrantedInOrderAndNeverBeyondTheLimits() {
-        PeerId a = PeerId.ofBytes(cid(1).multihash().bytes());
-        PeerId b = PeerId.ofBytes(cid(2).multihash().bytes());
-        ReceiveBudget budget = new ReceiveBudget(100, 60);
-        assertThat(budget.acquire(a, 50)).isDone();
-        CompletableFuture<Void> second = budget.acquire(a, 20);
-        assertThat(second).isNotDone();
-        assertThat(budget.acquire(b, 40)).isDone();
-        CompletableFuture<Void> third = budget.acquire(b, 20);
-        assertThat(third).isNotDone();
-        budget.release(a, 50);
-        assertThat(second).isDone();
-        assertThat(third).isDone();
-        assertThat(budget.total()).isEqualTo(80);
     }
 }

@@ -37,6 +37,7 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.bitswap.BitswapMessage.Want;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.Workers;
 
 class RespondersTest {
@@ -61,7 +62,7 @@ class RespondersTest {
             new Blocks(),
             ExchangeSettings.DEFAULT,
             workers,
-            new Responders.Parts(new Counters(), System::nanoTime));
+            new Responders.Parts(new Counters(), System::nanoTime, MemoryBudget.UNLIMITED));
 
     /** One block that comes late. */
     private final class Blocks implements ExchangeBlockstore {

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -45,6 +46,8 @@ import org.pinion.api.server.transport.HttpProtocols;
 import org.pinion.api.server.transport.SocketConnector;
 import org.pinion.common.Redaction;
 import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -60,6 +63,7 @@ public final class ApiHandler {
     private final HttpApi api;
     private final RequestAdmission admission;
     private final StoppedApis stoppedApis;
+    private final MemoryBudget memory;
     private final Supplier<List<OperationListener>> listeners;
     private final RequestLogger requestLog;
     private volatile Routes routes;
@@ -76,17 +80,23 @@ public final class ApiHandler {
      * @param listeners notified of every request
      * @throws IOException if the request log cannot be opened
      */
-    public ApiHandler(HttpApi api, AccessControl access, Supplier<List<OperationListener>> listeners)
+    public ApiHandler(
+            HttpApi api, AccessControl access, Supplier<List<OperationListener>> listeners, MemoryBudget memory)
             throws IOException {
-        this(api, access, listeners, new StoppedApis());
+        this(api, access, listeners, memory, new StoppedApis());
     }
 
     /** Creates a handler that returns 503 for the routes of stopped APIs that shared its address. */
     public ApiHandler(
-            HttpApi api, AccessControl access, Supplier<List<OperationListener>> listeners, StoppedApis stoppedApis)
+            HttpApi api,
+            AccessControl access,
+            Supplier<List<OperationListener>> listeners,
+            MemoryBudget memory,
+            StoppedApis stoppedApis)
             throws IOException {
         this.api = api;
         this.stoppedApis = stoppedApis;
+        this.memory = memory;
         this.listeners = listeners;
         this.requestLog = new RequestLogger(api, listeners);
         this.routes = Routes.of(api);
@@ -180,7 +190,7 @@ public final class ApiHandler {
             response.getHeaders().put("Connection", "close");
         }
         Exchange.Request info = info(request, target == null ? "/" : target.path);
-        JettyExchange exchange = new JettyExchange(info, request, response);
+        JettyExchange exchange = new JettyExchange(info, request, response, memory, admission::client);
         DisconnectAwareEndPoint socket = DisconnectAwareEndPoint.of(request);
         Callback ended = callback;
         if (socket != null) {
@@ -213,14 +223,14 @@ public final class ApiHandler {
             return;
         }
         if (otherwise != null) {
-            route(request, match, exchange, end);
+            route(request, response, match, exchange, end);
         } else if (CorsPolicy.isPreflight(info)) {
             live().cors.preflight(info, exchange::header);
             exchange.status(204);
             exchange.finish(end);
         } else {
             live().cors.actual(info, exchange::baseHeader);
-            route(request, match, exchange, end);
+            route(request, response, match, exchange, end);
         }
     }
 
@@ -245,7 +255,8 @@ public final class ApiHandler {
         return runner.ended();
     }
 
-    private void route(Request request, RouteTable.Match match, JettyExchange exchange, Callback end) {
+    private void route(
+            Request request, Response response, RouteTable.Match match, JettyExchange exchange, Callback end) {
         String path = exchange.request().path();
         String query = request.getHttpURI().getQuery();
         String tail = query == null ? "" : "?" + query;
@@ -264,7 +275,7 @@ public final class ApiHandler {
             return;
         }
         if (match.route() == null && otherwise != null) {
-            runner.run(otherwise, exchange, end);
+            runner.run(otherwise, handler(null, otherwise, request, response, exchange), exchange, end);
             return;
         }
         if (match.route() == null && match.wrongMethod()) {
@@ -286,7 +297,18 @@ public final class ApiHandler {
             return;
         }
         exchange.present(match.variables(), exchange.request().headers());
-        runner.run(route, exchange, end);
+        runner.run(route, handler(route, route, request, response, exchange), exchange, end);
+    }
+
+    /** {@code matched} is null for the fallback. */
+    private Route.Handler handler(
+            @Nullable Route matched, Route route, Request request, Response response, JettyExchange exchange) {
+        return given -> {
+            Optional<MemoryUse> use = api.memoryUse(matched, exchange.request());
+            return use.isEmpty()
+                    ? route.handler().handle(exchange)
+                    : new ReservingHandler(request, response, exchange, route.handler()).handle(use.get());
+        };
     }
 
     private static void redirect(JettyExchange exchange, int status, String location, Callback end) {

@@ -67,6 +67,11 @@ final class RequestAdmission {
         return last.guard;
     }
 
+    /** The address of a request's client, also behind a trusted proxy. */
+    String client(Exchange.Request request) {
+        return guard().client(request);
+    }
+
     /** Whether {@link #admit} may block. */
     boolean mayBlock(Request request, Route route) {
         return guard().mayBlock(

@@ -22,9 +22,9 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  * connections and completes reads and writes while all of them are blocked. Any thread.
  */
 public final class RequestWorkers extends QueuedThreadPool {
-    public static final int MAX_THREADS = 128;
+    /** More than the uploads and listings that the memory budget admits, so that other requests always find a thread. */
+    public static final int MAX_THREADS = 192;
 
-    /** Twice the connection limit, so only HTTP/2 clients and deferred log lines can fill the queue. */
     public static final int MAX_QUEUED = 4096;
 
     public RequestWorkers(String name, int idleMillis) {

@@ -64,6 +64,8 @@ final class RouteRunner {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        // The budget outlives the server, which drops the tasks that would end these requests.
+        running.keySet().forEach(exchange -> exchange.memory().close());
     }
 
     /** Completes when the requests that are running now have ended. */
@@ -71,8 +73,8 @@ final class RouteRunner {
         return CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Runs a route and completes {@code end} when its response has ended. */
-    void run(Route route, JettyExchange exchange, Callback end) {
+    /** Runs the handler of a route and completes {@code end} when its response has ended. */
+    void run(Route route, Route.Handler handler, JettyExchange exchange, Callback end) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         running.put(exchange, ended);
         Callback last = Callback.from(end, () -> {
@@ -87,7 +89,7 @@ final class RouteRunner {
         }
         CompletionStage<Void> stage;
         try {
-            stage = route.handler().handle(exchange);
+            stage = handler.handle(exchange);
         } catch (Throwable failure) {
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
@@ -138,13 +140,15 @@ final class RouteRunner {
 
     private void log(Route route, JettyExchange exchange, ClusterException error, Throwable failure) {
         int status = error.httpStatus();
-        if (status < 500 && !LOG.isDebugEnabled()) {
+        // The budget reports its refusals itself, once a minute.
+        boolean isRoutine = status < 500 || exchange.memory().isRefused();
+        if (isRoutine && !LOG.isDebugEnabled()) {
             return;
         }
         String message = String.valueOf(error.getMessage());
         String clean = RequestSecrets.message(api, exchange.request(), message);
         String line = clean.replaceAll("[\\r\\n]+", " ");
-        if (status < 500) {
+        if (isRoutine) {
             LOG.debug("api={} route={} status={} error={}", api.name(), route.name(), status, line);
             return;
         }

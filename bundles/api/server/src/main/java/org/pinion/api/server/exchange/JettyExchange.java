@@ -21,8 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
@@ -31,15 +34,22 @@ import org.pinion.common.Redaction;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.OverloadHeaders;
 
 /** An {@link Exchange} on Jetty. For one thread at a time, except {@link #stop} and {@link #revoke}. */
 public final class JettyExchange implements Exchange {
+
+    private static final int MAX_RETRY_SECONDS = 5;
 
     private Request info;
     private final org.eclipse.jetty.server.Request request;
     private final ResponseWriter writer;
     private final RequestBody body;
+    private final RequestMemory memory;
 
     private volatile @Nullable ClusterException stopped;
     private volatile Caller caller = Caller.ANONYMOUS;
@@ -57,11 +67,44 @@ public final class JettyExchange implements Exchange {
         String token(@Nullable Duration lifetime);
     }
 
-    public JettyExchange(Request info, org.eclipse.jetty.server.Request request, Response response) {
+    /** {@code client} finds the address of the client, under which a caller without a name shares the budget. */
+    public JettyExchange(
+            Request info,
+            org.eclipse.jetty.server.Request request,
+            Response response,
+            MemoryBudget budget,
+            Function<Request, String> client) {
         this.info = info;
         this.request = request;
         this.body = new RequestBody(request);
         this.writer = new ResponseWriter(request, response, body);
+        this.memory = new RequestMemory(
+                request,
+                budget,
+                () -> caller.user().isEmpty() ? client.apply(info) : "user " + caller.user(),
+                this::askForRetry);
+    }
+
+    /** The delay varies, so that the requests of a crowd do not return together. */
+    private void askForRetry() {
+        writer.baseHeader(
+                "Retry-After", Integer.toString(ThreadLocalRandom.current().nextInt(1, MAX_RETRY_SECONDS + 1)));
+        writer.baseHeader(OverloadHeaders.NOT_STARTED, "true");
+    }
+
+    /** The memory that this request holds or waits for. */
+    public RequestMemory memory() {
+        return memory;
+    }
+
+    @Override
+    public CompletableFuture<Reservation> reserve(MemoryUse use, long bytes) {
+        return memory.forResponse(use, bytes);
+    }
+
+    /** Sets what gets the size of the request body once the handler has read all of it. */
+    public void onBodyEnd(LongConsumer listener) {
+        body.onEnd(listener);
     }
 
     @Override
@@ -197,7 +240,9 @@ public final class JettyExchange implements Exchange {
     @Override
     public CompletableFuture<Void> write(ByteBuffer data) {
         refuseStopped();
-        return writer.write(data);
+        CompletableFuture<Void> write = writer.write(data);
+        memory.writing(write);
+        return write;
     }
 
     @Override
@@ -248,13 +293,14 @@ public final class JettyExchange implements Exchange {
         }
     }
 
-    /** Releases the disconnect watch, the held response and the body timer when the request has ended. */
+    /** Releases the disconnect watch, the held response, the memory and the body timer when the request has ended. */
     public void ended() {
         synchronized (this) {
             finished = true;
         }
         unwatch();
         writer.close();
+        memory.close();
         body.cancelTimer();
     }
 
@@ -277,6 +323,7 @@ public final class JettyExchange implements Exchange {
 
     private void stop(ClusterException reason) {
         stopped = reason;
+        memory.cancelWaits();
         Runnable task = ending;
         if (task != null) {
             task.run();

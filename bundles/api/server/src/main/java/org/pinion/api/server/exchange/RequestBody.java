@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
@@ -43,6 +44,7 @@ final class RequestBody {
     private Content.@Nullable Chunk chunk;
 
     private boolean reading;
+    private volatile LongConsumer atEnd = bytes -> {};
 
     /** Null until the body is discarded; completes when no read of the handler is in progress. */
     private @Nullable CompletableFuture<Void> released;
@@ -57,10 +59,15 @@ final class RequestBody {
         return progress;
     }
 
+    /** Sets what gets the size of the body once the handler has read all of it. Call it before the first read. */
+    void onEnd(LongConsumer listener) {
+        atEnd = listener;
+    }
+
     private UploadProgress begin() {
         UploadProgress upload = progress;
         if (upload == null) {
-            upload = new UploadProgress(request.getLength());
+            upload = new UploadProgress(request.getLength(), atEnd);
             progress = upload;
         }
         return upload;
@@ -120,8 +127,8 @@ final class RequestBody {
         }
     }
 
-    /** Returns the next bytes, which are valid until the next call; empty at the end, after {@code atEnd} has run. */
-    CompletableFuture<Optional<ByteBuffer>> read(Runnable atEnd) {
+    /** Returns the next bytes, which are valid until the next call; empty at the end, after {@code onLast} has run. */
+    CompletableFuture<Optional<ByteBuffer>> read(Runnable onLast) {
         Content.Chunk last = chunk;
         if (last != null) {
             chunk = null;
@@ -133,13 +140,13 @@ final class RequestBody {
             return CompletableFuture.failedFuture(discarded);
         }
         CompletableFuture<Optional<ByteBuffer>> next = new CompletableFuture<>();
-        readChunk(next, atEnd);
+        readChunk(next, onLast);
         return next;
     }
 
-    private void readChunk(CompletableFuture<Optional<ByteBuffer>> next, Runnable atEnd) {
+    private void readChunk(CompletableFuture<Optional<ByteBuffer>> next, Runnable onLast) {
         UploadProgress upload = begin();
-        Content.Chunk read = nextChunk(() -> readChunk(next, atEnd));
+        Content.Chunk read = nextChunk(() -> readChunk(next, onLast));
         if (read == null) {
             return;
         }
@@ -153,7 +160,7 @@ final class RequestBody {
         } else {
             read.release();
             upload.advance(-1);
-            atEnd.run();
+            onLast.run();
             next.complete(Optional.empty());
         }
     }
@@ -206,7 +213,9 @@ final class RequestBody {
     /** Whether the head announces a body. HTTP/2 need not announce one, so it is assumed there. */
     boolean exists() {
         long length = request.getLength();
-        return length > 0 || (length < 0 && isHttp2()) || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
+        return length > 0
+                || (length < 0 && isHttp2(request))
+                || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
     }
 
     /** Discards what has arrived, without waiting, and returns whether that was all. */
@@ -236,10 +245,14 @@ final class RequestBody {
 
     /** Aborts a stalled upload: closes the connection, or fails only the stream with HTTP/2. Thread-safe. */
     void abort(TimeoutException reason) {
-        if (isHttp2()) {
+        abort(request, reason);
+    }
+
+    static void abort(Request request, TimeoutException reason) {
+        if (isHttp2(request)) {
             request.fail(reason);
         } else {
-            endPoint().close(reason);
+            request.getConnectionMetaData().getConnection().getEndPoint().close(reason);
         }
     }
 
@@ -251,7 +264,7 @@ final class RequestBody {
         }
     }
 
-    private boolean isHttp2() {
+    static boolean isHttp2(Request request) {
         return request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2;
     }
 

@@ -305,7 +305,7 @@ public final class ResponseWriter implements AutoCloseable {
         for (Header header : headers) {
             if (ONCE.contains(header.name.toLowerCase(Locale.ROOT))) {
                 fields.put(header.name, wire(header.value));
-            } else {
+            } else if (!header.name.equalsIgnoreCase("Retry-After") || !fields.contains(HttpHeader.RETRY_AFTER)) {
                 fields.add(header.name, wire(header.value));
             }
         }

@@ -13,17 +13,20 @@
  */
 package org.pinion.api.server.exchange;
 
+import java.util.function.LongConsumer;
 import org.eclipse.jetty.util.NanoTime;
 
 /** Tracks how much of a request body its handler has read. One thread at a time writes; any thread reads. */
 final class UploadProgress {
     private final long lengthBytes;
+    private final LongConsumer atEnd;
     private volatile long readBytes;
     private volatile boolean complete;
     private volatile long completedNanos;
 
-    /** Takes the {@code Content-Length}, or -1 if there is none. */
-    UploadProgress(long lengthBytes) {
+    /** Takes the {@code Content-Length}, or -1 if there is none, and what gets the size of the body at its end. */
+    UploadProgress(long lengthBytes, LongConsumer atEnd) {
+        this.atEnd = atEnd;
         this.lengthBytes = lengthBytes;
         if (lengthBytes == 0) {
             end();
@@ -42,6 +45,7 @@ final class UploadProgress {
     private void end() {
         completedNanos = NanoTime.now();
         complete = true;
+        atEnd.accept(readBytes);
     }
 
     boolean hasLength() {

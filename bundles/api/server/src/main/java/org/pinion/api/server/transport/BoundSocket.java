@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BoundSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
-    private static final int BACKLOG = 512;
+    private static final int BACKLOG = 4096;
     /** {@code S_IFMT} and {@code S_IFSOCK} of a file mode, for which Java has no constants. */
     private static final int FILE_TYPE = 0170000;
 

@@ -20,6 +20,7 @@ import java.nio.channels.ReadPendingException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
@@ -59,6 +60,9 @@ public class DisconnectAwareEndPoint extends SocketChannelEndPoint {
     private @Nullable Callback reader;
 
     private boolean watching;
+
+    private final AtomicInteger requests = new AtomicInteger();
+    private volatile boolean hasFixedSendBuffer;
     /** The current idle timeout, which is longer during a request; 0 means no limit. */
     private volatile long idleMillis;
     /** The interval of the idle check; 0 until a timeout has been set. */
@@ -94,6 +98,43 @@ public class DisconnectAwareEndPoint extends SocketChannelEndPoint {
         }
     }
 
+    /** The size of the socket's send buffer; 0 if it is closed. */
+    public int sendBufferBytes() {
+        try {
+            return getChannel().getOption(StandardSocketOptions.SO_SNDBUF);
+        } catch (IOException closed) {
+            return 0;
+        }
+    }
+
+    /** Sets the size of the send buffer, which the kernel then no longer tunes. */
+    public void fixSendBuffer(int bytes) {
+        hasFixedSendBuffer = true;
+        try {
+            getChannel().setOption(StandardSocketOptions.SO_SNDBUF, bytes);
+        } catch (IOException closed) {
+            return;
+        }
+    }
+
+    /** Whether {@link #fixSendBuffer} was called. */
+    public boolean hasFixedSendBuffer() {
+        return hasFixedSendBuffer;
+    }
+
+    /** Whether the client has yet to send a request, or to read a response. */
+    boolean waitsForClient() {
+        return requests.get() == 0 || getWriteFlusher().isPending();
+    }
+
+    /** Closes the connection in favour of a new one. */
+    void displace() {
+        if (requests.get() > 0) {
+            resetOnClose(true);
+        }
+        close(new EofException("the server has reached its limit of connections"));
+    }
+
     /** Sets the budget to which long request heads are charged. */
     void count(@Nullable RequestHeadBudget heads) {
         head = heads == null ? null : heads.new Head();
@@ -101,6 +142,7 @@ public class DisconnectAwareEndPoint extends SocketChannelEndPoint {
 
     /** Called when the head of a request is complete. */
     public void requestBegins(HttpVersion version) {
+        requests.incrementAndGet();
         RequestHeadBudget.Head counted = head;
         if (counted != null) {
             counted.begin();
@@ -113,6 +155,11 @@ public class DisconnectAwareEndPoint extends SocketChannelEndPoint {
 
     /** Called when a request has ended. */
     public void requestEnds() {
+        requests.decrementAndGet();
+        releaseHead();
+    }
+
+    private void releaseHead() {
         RequestHeadBudget.Head counted = head;
         if (counted != null) {
             counted.end();
@@ -121,7 +168,7 @@ public class DisconnectAwareEndPoint extends SocketChannelEndPoint {
 
     @Override
     public void onClose(@Nullable Throwable cause) {
-        requestEnds();
+        releaseHead();
         super.onClose(cause);
     }
 

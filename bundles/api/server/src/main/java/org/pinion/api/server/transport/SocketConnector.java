@@ -45,14 +45,20 @@ public final class SocketConnector extends AbstractConnector {
 
     private final BoundSocket listener;
     private final @Nullable RequestHeadBudget heads;
+    private final ConnectionLimit limit;
     private final SelectorManager selectors;
     private volatile @Nullable Closeable accepting;
 
     public SocketConnector(
-            Server server, BoundSocket listener, @Nullable RequestHeadBudget heads, ConnectionFactory... factories) {
+            Server server,
+            BoundSocket listener,
+            @Nullable RequestHeadBudget heads,
+            ConnectionLimit limit,
+            ConnectionFactory... factories) {
         super(server, null, null, null, 0, factories);
         this.listener = listener;
         this.heads = heads;
+        this.limit = limit;
         this.selectors = new Selectors();
         installBean(selectors, true);
     }
@@ -120,7 +126,7 @@ public final class SocketConnector extends AbstractConnector {
         @Override
         protected void accepted(SelectableChannel channel) throws IOException {
             SocketChannel socket = (SocketChannel) channel;
-            if (listener.at(socket.getLocalAddress()).isEmpty()) {
+            if (listener.at(socket.getLocalAddress()).isEmpty() || !limit.makeRoom()) {
                 socket.close();
                 return;
             }
@@ -149,10 +155,15 @@ public final class SocketConnector extends AbstractConnector {
         protected void endPointOpened(EndPoint endPoint) {
             super.endPointOpened(endPoint);
             onEndPointOpened(endPoint);
+            limit.opened((DisconnectAwareEndPoint) endPoint);
+            if (!endPoint.isOpen()) {
+                limit.closed(endPoint);
+            }
         }
 
         @Override
         protected void endPointClosed(EndPoint endPoint) {
+            limit.closed(endPoint);
             onEndPointClosed(endPoint);
             super.endPointClosed(endPoint);
         }

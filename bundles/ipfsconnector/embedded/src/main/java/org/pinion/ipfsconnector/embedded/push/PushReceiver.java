@@ -18,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +30,9 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.replication.PushTicket;
 import org.slf4j.Logger;
@@ -52,22 +54,23 @@ final class PushReceiver implements Cursor<Block> {
     /** The sender's window keeps the backlog below this, unless the sender has dropped the next holder. */
     private static final long MAX_FORWARD_BACKLOG_BYTES = PushSender.WINDOW_BYTES * 3 / 2;
 
-    /** Once all pushes together have this backlog, each may have only {@link #MIN_FORWARD_BACKLOG_BYTES}. */
-    private static final long MAX_TOTAL_BACKLOG_BYTES = 32 << 20;
-
-    private static final long MIN_FORWARD_BACKLOG_BYTES = 1 << 20;
+    /** The reservation of the stream covers this backlog. */
+    private static final long MIN_FORWARD_BACKLOG_BYTES = 2 << 20;
 
     private final Stream sender;
     private final String forwardKey;
     private final CompletableFuture<Stream> forwarder;
     private final PushDialer dialer;
-    private final AtomicLong totalBacklogBytes;
+    private final MemoryBudget memory;
     private final LongSupplier nanoTime;
     private final HashPool hashes;
     private final Deque<Arrival> arrivals = new ArrayDeque<>();
     private @Nullable PushReader reader;
     private @Nullable ForwardedBlocks forwarded;
     private @Nullable Successor successor;
+
+    /** Covers the rest of the backlog; null while that is small. */
+    private volatile @Nullable Reservation backlog;
 
     /** True from a {@code RESEND} to the first block that answers it; the messages in between are obsolete. */
     private boolean awaitsResend;
@@ -84,14 +87,13 @@ final class PushReceiver implements Cursor<Block> {
      * Prepares to receive on a stream whose ticket is valid.
      *
      * @param forwarder completes with the stream that presents {@code forwardKey}
-     * @param totalBacklogBytes the bytes that all pushes to this node have yet to forward
      */
     PushReceiver(
             Stream sender,
             String forwardKey,
             CompletableFuture<Stream> forwarder,
             PushDialer dialer,
-            AtomicLong totalBacklogBytes,
+            MemoryBudget memory,
             LongSupplier nanoTime,
             HashPool hashes) {
         this.hashes = hashes;
@@ -99,7 +101,7 @@ final class PushReceiver implements Cursor<Block> {
         this.forwardKey = forwardKey;
         this.forwarder = forwarder;
         this.dialer = dialer;
-        this.totalBacklogBytes = totalBacklogBytes;
+        this.memory = memory;
         this.nanoTime = nanoTime;
     }
 
@@ -148,7 +150,7 @@ final class PushReceiver implements Cursor<Block> {
             successor = dialer.open(PushMessage.Type.FORWARD_KEY, next)
                     .join()
                     .map(PushDialer.Accepted::stream)
-                    .map(stream -> new Successor(stream, new PushWriter(stream, totalBacklogBytes)))
+                    .map(stream -> new Successor(stream, new PushWriter(stream)))
                     .orElse(null);
         }
         return started;
@@ -253,9 +255,16 @@ final class PushReceiver implements Cursor<Block> {
         if (next == null) {
             return;
         }
-        boolean isOverTotal = totalBacklogBytes.get() > MAX_TOTAL_BACKLOG_BYTES;
-        long limit = isOverTotal ? MIN_FORWARD_BACKLOG_BYTES : MAX_FORWARD_BACKLOG_BYTES;
-        if (next.writer().hasFailed() || next.writer().unsentBytes() > limit) {
+        long unsent = next.writer().unsentBytes();
+        if (backlog == null && unsent > MIN_FORWARD_BACKLOG_BYTES) {
+            backlog = memory.tryReserve(
+                            MemoryUse.PUSH,
+                            sender.remotePeer().toString(),
+                            MAX_FORWARD_BACKLOG_BYTES - MIN_FORWARD_BACKLOG_BYTES)
+                    .orElse(null);
+        }
+        if (next.writer().hasFailed()
+                || unsent > (backlog == null ? MIN_FORWARD_BACKLOG_BYTES : MAX_FORWARD_BACKLOG_BYTES)) {
             abortForwarding();
         } else {
             next.writer().block(block);
@@ -289,5 +298,9 @@ final class PushReceiver implements Cursor<Block> {
     public void close() {
         abortForwarding();
         closeForwarder();
+        Reservation held = backlog;
+        if (held != null) {
+            held.close();
+        }
     }
 }

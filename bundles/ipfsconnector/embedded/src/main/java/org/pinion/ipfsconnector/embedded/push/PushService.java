@@ -13,6 +13,7 @@
  */
 package org.pinion.ipfsconnector.embedded.push;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.pinion.common.PeerSize;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
@@ -36,6 +36,7 @@ import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.replication.BlockPush;
@@ -55,6 +56,9 @@ public final class PushService implements BlockPush, AutoCloseable {
     /** The protocol ID. */
     public static final String PROTOCOL = "/pinion/block-push/1.0.0";
 
+    /** How long a push may wait for memory; its sender waits a second longer for the acceptance. */
+    public static final Duration MAX_WAIT = PushDialer.TIMEOUT.minusSeconds(1);
+
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
 
     private static final int MAX_CREDENTIAL_BYTES = 128;
@@ -66,16 +70,16 @@ public final class PushService implements BlockPush, AutoCloseable {
     private static final int MAX_FAILED_LINKS = 1024;
 
     private final IpfsNetwork network;
-    private final Function<Cursor<Block>, CompletableFuture<Void>> store;
+    private final BiFunction<PeerId, Cursor<Block>, CompletableFuture<Void>> store;
     private final LongSupplier nanoTime;
     private final Lane lane;
     private final PushDialer dialer;
     private final Workers hashers;
     private final HashPool hashes;
     private final PushTickets tickets;
-    private final AtomicLong forwardBacklogBytes = new AtomicLong();
+    private final MemoryBudget memory;
 
-    /** The running pushes to this node by their forward keys; bounded by the workers of {@link #store}. */
+    /** The running pushes to this node by their forward keys; bounded by the tickets. */
     private final Map<String, CompletableFuture<Stream>> forwarders = new ConcurrentHashMap<>();
 
     /** The number of running pushes from this node, by holder. */
@@ -89,13 +93,16 @@ public final class PushService implements BlockPush, AutoCloseable {
     /**
      * Begins to serve the protocol.
      *
-     * @param store stores verified blocks on a worker, closes their cursor, and completes when they are durable
+     * @param store stores a node's verified blocks on a worker, closes their cursor, and completes when they are durable
      */
     public PushService(
-            IpfsNetwork network, Function<Cursor<Block>, CompletableFuture<Void>> store, Executors executors) {
+            IpfsNetwork network,
+            BiFunction<PeerId, Cursor<Block>, CompletableFuture<Void>> store,
+            Executors executors) {
         this.network = network;
         this.store = store;
         nanoTime = executors::nanoTime;
+        memory = executors.memory();
         lane = executors.lane("ipfsconnector.embedded.push", MAX_WAITING_RESPONSES);
         dialer = new PushDialer(network);
         int threads = PeerSize.HASH_THREADS.value();
@@ -206,9 +213,8 @@ public final class PushService implements BlockPush, AutoCloseable {
         CompletableFuture<Stream> forwarder = new CompletableFuture<>();
         forwarders.put(forwardKey, forwarder);
         Registration retention = network.retain(stream.remotePeer());
-        PushReceiver blocks =
-                new PushReceiver(stream, forwardKey, forwarder, dialer, forwardBacklogBytes, nanoTime, hashes);
-        store.apply(blocks).whenComplete((none, failure) -> {
+        PushReceiver blocks = new PushReceiver(stream, forwardKey, forwarder, dialer, memory, nanoTime, hashes);
+        store.apply(stream.remotePeer(), blocks).whenComplete((none, failure) -> {
             forwarders.remove(forwardKey);
             PushMessage result = failure == null
                     ? PushMessage.of(PushMessage.Type.STORED, blocks.blocks())

@@ -38,18 +38,13 @@ final class PushWriter {
     private final Stream stream;
     private final List<ByteBuffer> buffered = new ArrayList<>();
     private final AtomicLong unsentBytes = new AtomicLong();
-    private final AtomicLong totalUnsentBytes;
+
     private long position;
     private volatile boolean failed;
 
     PushWriter(Stream stream) {
-        this(stream, new AtomicLong());
-    }
 
-    /** Also counts its unsent bytes in a total that several writers share. */
-    PushWriter(Stream stream, AtomicLong totalUnsentBytes) {
         this.stream = stream;
-        this.totalUnsentBytes = totalUnsentBytes;
     }
 
     /** The bytes that a block counts in windows and acknowledgements. */
@@ -116,10 +111,10 @@ final class PushWriter {
     private void write(ByteBuffer data) {
         int bytes = data.remaining();
         unsentBytes.addAndGet(bytes);
-        totalUnsentBytes.addAndGet(bytes);
+
         stream.write(data).whenComplete((none, failure) -> {
             unsentBytes.addAndGet(-bytes);
-            totalUnsentBytes.addAndGet(-bytes);
+
             if (failure != null) {
                 failed = true;
             }

@@ -16,7 +16,6 @@ package org.pinion.names.publisher.api;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.pinion.common.upload.UploadParams;
@@ -53,8 +52,6 @@ import org.pinion.spi.part.Parts;
  * leaves content unpinned only for administrators.
  */
 public final class NameUploadEndpoint implements EndpointProvider {
-    /** Each upload blocks a thread of the API. */
-    private static final int MAX_UPLOADS = 16;
 
     private static final ApiSchema FILES = ApiSchema.OBJECT.field(
             "file",
@@ -65,7 +62,6 @@ public final class NameUploadEndpoint implements EndpointProvider {
     private final Part<Adder> adder;
     private final Part<TargetedAdder> meteredAdder;
     private final VersionQuota quota;
-    private final Semaphore slots = new Semaphore(MAX_UPLOADS);
 
     /** Serves nothing until it is registered. */
     public NameUploadEndpoint(NameRequests requests, VersionQuota quota, Parts parts) {
@@ -114,11 +110,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
         Exchange exchange = call.exchange();
         PartSource files = new PartSource(new MultipartReader(
                 exchange.body(), exchange.request().header("content-type").orElse("")));
-        if (!slots.tryAcquire()) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE,
-                    MAX_UPLOADS + " uploads are running on this peer, which is the limit; try again");
-        }
+
         AtomicReference<List<PeerId>> holders = new AtomicReference<>(List.of());
         try {
             files.begin();
@@ -128,8 +120,6 @@ public final class NameUploadEndpoint implements EndpointProvider {
                     history.name(), root, params.local() ? List.of() : Objects.requireNonNull(holders.get())));
         } catch (IOException e) {
             throw new ClusterException(ErrorCode.BAD_REQUEST, "the upload cannot be read: " + e.getMessage(), e);
-        } finally {
-            slots.release();
         }
     }
 

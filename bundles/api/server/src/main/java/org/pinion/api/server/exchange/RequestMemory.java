@@ -1,0 +1,118 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.server.exchange;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
+import org.pinion.common.Reservations;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
+import org.pinion.spi.http.Exchange;
+
+/** The memory of one request, which it holds until it ends at the latest. Thread-safe. */
+public final class RequestMemory {
+    /** Shorter than the minute after which proxies and many clients give up. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+    private final Request request;
+    private final MemoryBudget budget;
+    private final Supplier<String> owner;
+    private final Runnable onRefusal;
+    private final List<CompletableFuture<Reservation>> wanted = new ArrayList<>(0);
+    private volatile @Nullable SlowReaderWatch watch;
+    private volatile boolean isRefused;
+    private boolean isClosed;
+
+    RequestMemory(Request request, MemoryBudget budget, Supplier<String> owner, Runnable onRefusal) {
+        this.request = request;
+        this.budget = budget;
+        this.owner = owner;
+        this.onRefusal = onRefusal;
+    }
+
+    /** Reserves memory for the request body. A small one has a queue of its own, so that it does not wait behind its owner's large ones. */
+    public CompletableFuture<Reservation> forUpload(long bytes, boolean isSmall) {
+        return reserve(MemoryUse.UPLOAD, owner.get() + (isSmall ? " small" : ""), bytes, granted -> {});
+    }
+
+    /** See {@link Exchange#reserve}. */
+    public CompletableFuture<Reservation> forResponse(MemoryUse use, long bytes) {
+        return reserve(use, owner.get(), bytes, granted -> watch = new SlowReaderWatch(request, budget, granted));
+    }
+
+    private CompletableFuture<Reservation> reserve(
+            MemoryUse use, String name, long bytes, Consumer<Reservation> onGrant) {
+        CompletableFuture<Reservation> reservation = budget.reserve(use, name, bytes, MAX_WAIT);
+        if (!track(reservation)) {
+            Reservations.release(reservation);
+        }
+        return reservation.handle((granted, failure) -> {
+            if (failure == null) {
+                onGrant.accept(granted);
+                return granted;
+            }
+            isRefused = true;
+            onRefusal.run();
+            throw failure instanceof CancellationException
+                    ? new ClusterException(
+                            ErrorCode.UNAVAILABLE, "the request was stopped while it waited for memory; try again")
+                    : ClusterException.of(failure);
+        });
+    }
+
+    private synchronized boolean track(CompletableFuture<Reservation> reservation) {
+        return !isClosed && wanted.add(reservation);
+    }
+
+    /** Whether the request got no memory, and therefore had no effect. */
+    public boolean isRefused() {
+        return isRefused;
+    }
+
+    void writing(CompletableFuture<Void> write) {
+        SlowReaderWatch current = watch;
+        if (current != null && !write.isDone()) {
+            current.blocked(write);
+        }
+    }
+
+    /** Fails the waits, and leaves what has been granted. */
+    void cancelWaits() {
+        tracked(false).forEach(reservation -> reservation.cancel(false));
+    }
+
+    /** Returns all memory. */
+    public void close() {
+        tracked(true).forEach(Reservations::release);
+        SlowReaderWatch current = watch;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    private synchronized List<CompletableFuture<Reservation>> tracked(boolean closes) {
+        isClosed |= closes;
+        return List.copyOf(wanted);
+    }
+}
