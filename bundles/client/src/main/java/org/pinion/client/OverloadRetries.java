@@ -17,9 +17,9 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.OverloadHeaders;
 import org.pinion.common.Waits;
 import org.pinion.common.http.wire.HttpConnection;
-import org.pinion.spi.http.OverloadHeaders;
 
 /** Repeats a request that a busy peer has refused without starting it, after the time that the peer asks for. For one thread. */
 final class OverloadRetries {

@@ -40,27 +40,33 @@ public final class FairMemoryBudget implements MemoryBudget {
     private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final long totalBytes;
-    private final long commonBytes;
     private final ScheduledExecutorService timers;
-    private final List<MemoryAccount> accounts;
+    private final List<MemoryAccount> accounts = new ArrayList<>();
     private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
+    private long commonBytes;
 
     /** A budget of that size, whose waits are ended by {@code timers}. */
     public FairMemoryBudget(long totalBytes, ScheduledExecutorService timers) {
         this.totalBytes = totalBytes;
         this.timers = timers;
-        accounts = Stream.of(MemoryUse.values())
-                .map(use -> new MemoryAccount(use, totalBytes))
-                .toList();
-        commonBytes = totalBytes
-                - accounts.stream()
-                        .mapToLong(account -> account.share.guaranteedBytes())
-                        .sum();
+    }
+
+    /** Opens the accounts at their first use, so that a peer without transfers does not load their classes. */
+    private synchronized List<MemoryAccount> openAccounts() {
+        if (accounts.isEmpty()) {
+            commonBytes = totalBytes;
+            for (MemoryUse use : MemoryUse.values()) {
+                MemoryAccount account = new MemoryAccount(use, totalBytes);
+                accounts.add(account);
+                commonBytes -= account.share.guaranteedBytes();
+            }
+        }
+        return accounts;
     }
 
     @Override
     public CompletableFuture<Reservation> reserve(MemoryUse use, String owner, long bytes, Duration timeout) {
-        MemoryAccount account = accounts.get(use.ordinal());
+        MemoryAccount account = openAccounts().get(use.ordinal());
         Request request = new Request(owner, bytes, new CompletableFuture<>());
         synchronized (this) {
             if (isFree(account, owner, bytes)) {
@@ -90,7 +96,7 @@ public final class FairMemoryBudget implements MemoryBudget {
 
     @Override
     public synchronized Optional<Reservation> tryReserve(MemoryUse use, String owner, long bytes) {
-        MemoryAccount account = accounts.get(use.ordinal());
+        MemoryAccount account = openAccounts().get(use.ordinal());
         return isFree(account, owner, bytes) ? Optional.of(open(account, owner, bytes)) : Optional.empty();
     }
 
@@ -185,14 +191,14 @@ public final class FairMemoryBudget implements MemoryBudget {
 
     @Override
     public synchronized int reservations(MemoryUse use) {
-        return accounts.get(use.ordinal()).reservations;
+        return openAccounts().get(use.ordinal()).reservations;
     }
 
     /** The size of the budget, and for each use what it holds, what waits and what was refused. */
     public synchronized List<Figure> figures() {
         List<Figure> figures = new ArrayList<>();
         figures.add(Figure.gauge("pinion_memory_budget_bytes", "The memory for the buffers of transfers", totalBytes));
-        for (MemoryAccount account : accounts) {
+        for (MemoryAccount account : openAccounts()) {
             Stream.of(
                             Figure.gauge("pinion_memory_reserved_bytes", "Memory that transfers hold", account.bytes),
                             Figure.gauge("pinion_memory_waiting", "Transfers that wait for memory", account.waiting),

@@ -117,11 +117,15 @@ final class MemoryAccount {
     /** The request whose turn it is: the oldest of the owner that holds the least. Null if no waiting one {@link #allows} a grant. */
     @Nullable
     Request next() {
+        if (reservations >= share.maxReservations()) {
+            return null;
+        }
         Request next = null;
         for (Set<Request> queue : queues.values()) {
             Request first = queue.iterator().next();
             Holding own = holding(first.owner);
-            if (isLargestFolder(own)) {
+            // In a crowd most owners hold nothing, and this runs at every change of the budget.
+            if (isLargestFolder(own) || (own.reservations == 0 && use != MemoryUse.FOLDER)) {
                 return first;
             }
             if (allows(first.owner, first.bytes) && (next == null || own.bytes < holding(next.owner).bytes)) {

@@ -26,7 +26,8 @@ record MemoryShare(long guaranteedBytes, long maxBytes, int maxReservations, lon
     private static final int PARTS = 32;
     private static final int MANY = Integer.MAX_VALUE;
     private static final long ALL = Long.MAX_VALUE;
-    private static final int MAX_WAITING = 2048;
+    /** A request that waits keeps about 15 KiB outside the budget. */
+    private static final int MAX_WAITING = 1024;
 
     /** The server keeps 64 KiB of the body of each upload that waits. */
     private static final int MAX_WAITING_UPLOADS = 512;

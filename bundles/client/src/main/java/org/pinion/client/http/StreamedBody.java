@@ -18,8 +18,8 @@ import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.OverloadHeaders;
 import org.pinion.common.http.wire.HttpConnection;
-import org.pinion.spi.http.OverloadHeaders;
 
 /**
  * The body of a request, from a source that can be read only once. {@link #run} is for the sender's thread; the other

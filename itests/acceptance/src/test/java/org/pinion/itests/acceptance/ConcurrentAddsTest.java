@@ -23,9 +23,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,6 +35,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +84,28 @@ class ConcurrentAddsTest {
             assertThat(cluster.holders(content)).extracting(TestPeer::id).containsAll(named);
         }
         assertThat(cluster.logs()).doesNotContain("no more fit");
+    }
+
+    @Test
+    void aCrowdOfLargeUploadsThatExceedsTheHeapIsStored(SharedClusters shared, @TempDir Path folder) throws Exception {
+        ContentCluster cluster = ContentCluster.of(shared.crdt(), folder);
+        List<Callable<String>> adds = new ArrayList<>();
+        for (int i = 0; i < 64; i++) {
+            byte[] bytes = new byte[5 << 20];
+            new SplittableRandom(i).nextBytes(bytes);
+            Path file = Files.write(folder.resolve("upload" + i), bytes);
+            adds.add(() -> cluster.peer(0)
+                    .ctl("add", "-Q", "--rmin", "2", "--rmax", "2", file.toString())
+                    .expectSuccess()
+                    .strip());
+        }
+
+        List<Future<String>> cids = clients.invokeAll(adds);
+
+        for (int i = 0; i < cids.size(); i++) {
+            Content content = new Content(cids.get(i).get(), Files.readAllBytes(folder.resolve("upload" + i)));
+            assertThat(cluster.holders(content)).hasSizeGreaterThanOrEqualTo(2);
+        }
     }
 
     /** Repeats the request only while the peer turns it away for lack of memory. */

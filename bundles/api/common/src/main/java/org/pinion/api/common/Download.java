@@ -42,6 +42,7 @@ public final class Download {
     private final Exchange exchange;
     private final Downloads.FailureHandler failures;
     private final Workers senders;
+    private final SendTurns turns;
     private final Executors executors;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private final Deque<Runnable> cleanups = new ArrayDeque<>(4);
@@ -49,10 +50,16 @@ public final class Download {
     private @Nullable ResponseBody body;
     private Runnable head = () -> {};
 
-    Download(Exchange exchange, Downloads.FailureHandler failures, Workers senders, Executors executors) {
+    Download(
+            Exchange exchange,
+            Downloads.FailureHandler failures,
+            Workers senders,
+            SendTurns turns,
+            Executors executors) {
         this.exchange = exchange;
         this.failures = failures;
         this.senders = senders;
+        this.turns = turns;
         this.executors = executors;
     }
 
@@ -136,11 +143,10 @@ public final class Download {
         }
         BodySender sender = new BodySender(exchange, content, granted, head, this::trim, executors.memory());
         onEnd(sender::close);
-        proceed(sender);
+        proceed(sender, sender.sendSome());
     }
 
-    private void proceed(BodySender sender) throws Exception {
-        CompletableFuture<Void> write = sender.sendSome();
+    private void proceed(BodySender sender, @Nullable CompletableFuture<Void> write) {
         if (write == null) {
             finish(null);
             return;
@@ -151,7 +157,7 @@ public final class Download {
             if (executors.nanoTime() - paused > SLOW_NANOS) {
                 trim();
             }
-            proceed(sender);
+            proceed(sender, turns.take(sender));
         });
     }
 

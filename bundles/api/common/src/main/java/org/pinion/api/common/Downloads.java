@@ -32,6 +32,7 @@ public final class Downloads implements AutoCloseable {
     private final Executors executors;
     private final Workers handlers;
     private final Workers senders;
+    private final SendTurns turns = new SendTurns();
 
     /** Looks up what a request asks for. It responds itself, or leaves a body with {@link Download#send}. May block. */
     @FunctionalInterface
@@ -56,14 +57,14 @@ public final class Downloads implements AutoCloseable {
 
     /** Serves a request without blocking. The result fails with {@code UNAVAILABLE} if too many wait for a thread. */
     public CompletionStage<Void> serve(Exchange exchange, Handler handler, FailureHandler failures) {
-        Download download = new Download(exchange, failures, senders, executors);
+        Download download = new Download(exchange, failures, senders, turns, executors);
         download.submit(handlers, "too many requests wait; try again later", () -> download.start(handler));
         return download.end();
     }
 
     /** As {@link #serve}, but runs the handler on the calling thread. */
     public CompletionStage<Void> serveHere(Exchange exchange, Handler handler, FailureHandler failures) {
-        Download download = new Download(exchange, failures, senders, executors);
+        Download download = new Download(exchange, failures, senders, turns, executors);
         download.start(handler);
         return download.end();
     }

@@ -130,6 +130,20 @@ final class UnfinishedUploadsTest {
     }
 
     @Test
+    void aClientThatHasStoppedWaitingForPermissionGetsTheRefusal() throws Exception {
+        open(PLAIN);
+        try (Socket socket = connect()) {
+            send(
+                    socket,
+                    "POST /unread HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: " + (LARGE_BYTES + 1)
+                            + "\r\n\r\na");
+            upload(socket, LARGE_BYTES);
+
+            assertThat(response(socket)).startsWith("HTTP/1.1 400").endsWith("no room");
+        }
+    }
+
+    @Test
     void aReaderThatOutlivesItsHandlerGetsAnErrorAndNotAShortenedBody() throws Exception {
         try (Socket socket = post(PLAIN, "/begun", "Content-Length: " + 2 * LARGE_BYTES)) {
             upload(socket, LARGE_BYTES);

@@ -21,11 +21,11 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.pinion.api.server.exchange.JettyExchange;
+import org.pinion.common.OverloadHeaders;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.exec.Reservation;
-import org.pinion.spi.http.OverloadHeaders;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.observations.Span;
 

@@ -140,8 +140,8 @@ final class RouteRunner {
 
     private void log(Route route, JettyExchange exchange, ClusterException error, Throwable failure) {
         int status = error.httpStatus();
-        // The budget reports its refusals itself, once a minute.
-        boolean isRoutine = status < 500 || exchange.memory().isRefused();
+        // The budget reports its refusals itself, once a minute, and a client may leave at any time.
+        boolean isRoutine = status < 500 || exchange.memory().isRefused() || exchange.hasLostClient();
         if (isRoutine && !LOG.isDebugEnabled()) {
             return;
         }

@@ -30,6 +30,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.transport.DisconnectAwareEndPoint;
+import org.pinion.common.OverloadHeaders;
 import org.pinion.common.Redaction;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -38,7 +39,6 @@ import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.OverloadHeaders;
 
 /** An {@link Exchange} on Jetty. For one thread at a time, except {@link #stop} and {@link #revoke}. */
 public final class JettyExchange implements Exchange {
@@ -248,6 +248,11 @@ public final class JettyExchange implements Exchange {
     @Override
     public boolean isCommitted() {
         return writer.isCommitted();
+    }
+
+    /** Whether a write has failed, because the client has gone or was disconnected. */
+    public boolean hasLostClient() {
+        return writer.hasFailed();
     }
 
     /** Ends the response after the last write. */

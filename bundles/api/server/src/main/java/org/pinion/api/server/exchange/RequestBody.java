@@ -225,8 +225,11 @@ final class RequestBody {
 
     /** Discards the rest within the limits of {@link BodyDrain}, and then runs {@code next}. */
     void discard(Runnable next) {
-        // A client that still waits for 100 Continue sends no body.
-        if (!exists() || (progress == null && request.getHeaders().contains(HttpHeader.EXPECT))) {
+        // A client that still waits for 100 Continue sends no body. curl waits for a second only.
+        boolean waits = progress == null
+                && request.getHeaders().contains(HttpHeader.EXPECT)
+                && Request.getContentBytesRead(request) <= 0;
+        if (!exists() || waits) {
             next.run();
         } else {
             new BodyDrain(request).run(release(), next);

@@ -124,6 +124,10 @@ public final class ResponseWriter implements AutoCloseable {
         return whole && !lastWrite.isCompletedExceptionally();
     }
 
+    boolean hasFailed() {
+        return lastWrite.isCompletedExceptionally();
+    }
+
     boolean isCommitted() {
         return committed;
     }

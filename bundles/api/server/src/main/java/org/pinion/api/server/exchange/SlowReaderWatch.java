@@ -27,11 +27,11 @@ import org.pinion.spi.exec.Reservation;
 
 /**
  * Bounds what a slow client of a download costs. In a crowd it limits the socket's send buffer, which counts towards a container's memory.
- * It aborts a response that its client has stopped reading, if other work waits for its memory. Thread-safe.
+ * It aborts a response that its client has stopped reading, if other work waits for its memory or the send buffers exceed their share. Thread-safe.
  */
 final class SlowReaderWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
-    private static final Duration MIN_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration MIN_PATIENCE = Duration.ofSeconds(10);
 
     /** A write completes only when much of the send buffer has been read, so a large buffer hides the progress of a slow client. */
     private static final long MIN_BYTES_PER_SECOND = 8 << 10;
@@ -63,9 +63,13 @@ final class SlowReaderWatch {
     }
 
     /** Linux doubles the size, so all buffers together are about as large as the budget. */
-    private static void limitBuffer(@Nullable DisconnectAwareEndPoint socket, MemoryBudget budget) {
+    private static long bufferShare(MemoryBudget budget) {
         int downloads = budget.reservations(MemoryUse.DOWNLOAD) + budget.reservations(MemoryUse.EXPORT);
-        long share = budget.totalBytes() / 2 / Math.max(1, downloads);
+        return budget.totalBytes() / 2 / Math.max(1, downloads);
+    }
+
+    private static void limitBuffer(@Nullable DisconnectAwareEndPoint socket, MemoryBudget budget) {
+        long share = bufferShare(budget);
         if (socket != null && (share < MAX_BUFFER_BYTES || socket.hasFixedSendBuffer())) {
             socket.fixSendBuffer((int) Math.max(MIN_BUFFER_BYTES, Math.min(share, Integer.MAX_VALUE / 2)));
         }
@@ -92,7 +96,7 @@ final class SlowReaderWatch {
                 socket.resetOnClose(true);
             }
             RequestBody.abort(
-                    request, new TimeoutException("the client has stopped reading, and others wait for its memory"));
+                    request, new TimeoutException("the client has stopped reading, and others need its memory"));
         }
     }
 
@@ -106,7 +110,8 @@ final class SlowReaderWatch {
             patience = Duration.ofSeconds(Math.max(MIN_PATIENCE.toSeconds(), bufferBytes / MIN_BYTES_PER_SECOND));
             limitBuffer(socket, budget);
         }
-        if (NanoTime.since(blockedNanos) > patience.toNanos() && reservation.isContended()) {
+        if (NanoTime.since(blockedNanos) > patience.toNanos()
+                && (reservation.isContended() || bufferShare(budget) < MIN_BUFFER_BYTES)) {
             return true;
         }
         schedule();

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.spi.http;
+package org.pinion.common;
 
 /** The headers with which a client and a peer deal with a request that has to wait for memory. */
 public final class OverloadHeaders {
