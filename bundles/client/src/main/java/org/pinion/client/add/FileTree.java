@@ -16,6 +16,7 @@ package org.pinion.client.add;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class FileTree implements AddSource, AutoCloseable {
     private final List<Path> files;
     private final FileSelection selection;
     private final UploadOptions options;
+    private final List<FileWalk> walks = new ArrayList<>();
     private @Nullable FileWalk walk;
     private InputStream open = InputStream.nullInputStream();
 
@@ -83,9 +85,11 @@ public final class FileTree implements AddSource, AutoCloseable {
         return options;
     }
 
-    /** A new walk from the first entry, which does not affect {@link #next}. */
+    /** A new walk from the first entry, which does not affect {@link #next} and ends with {@link #close}. */
     public FileWalk walk() {
-        return new FileWalk(files, selection, leftOut -> {});
+        FileWalk another = new FileWalk(files, selection, leftOut -> {});
+        walks.add(another);
+        return another;
     }
 
     /** A new source of the same files, for another attempt. */
@@ -114,6 +118,9 @@ public final class FileTree implements AddSource, AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        for (FileWalk one : walks) {
+            one.close();
+        }
         open.close();
     }
 }

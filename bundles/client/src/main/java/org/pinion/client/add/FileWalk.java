@@ -13,9 +13,11 @@
  */
 package org.pinion.client.add;
 
+import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -26,10 +28,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.unixfs.DirectoryTree;
@@ -37,16 +41,28 @@ import org.pinion.ipld.dag.unixfs.FileAttributes;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 
 /**
- * Lists files and folders without opening them: a folder before what is in it, entries by name. A name that is not UTF-8 is refused, because
- * as text it could equal another one. For one thread.
+ * Lists files and folders without opening them: a folder before what is in it, entries by name. A folder with more than 100,000 entries is
+ * sorted in parts of that size, so that it takes no more memory. A name that is not UTF-8 is refused, because as text it could equal another
+ * one. For one thread; a walk that is left before its end is to be closed.
  */
-public final class FileWalk {
-    private final Deque<Item> left = new ArrayDeque<>();
+public final class FileWalk implements Closeable {
+    private static final int MAX_SORTED = 100_000;
+
+    private final Deque<Step> left = new ArrayDeque<>();
+    private final Set<Listing> unfinished = ConcurrentHashMap.newKeySet();
     private final FileSelection selection;
     private final Consumer<Path> leftOut;
+    private final int maxSorted;
+    private volatile boolean closed;
+
+    private sealed interface Step permits Item, Listing {}
+
+    /** The entries of a folder that have not been read yet. */
+    private record Listing(Path path, Folder folder, DirectoryStream<Path> stream, Iterator<Path> entries)
+            implements Step {}
 
     /** {@code parent} is null for a path that was named itself. */
-    private record Item(Path file, @Nullable Folder parent) {}
+    private record Item(Path file, @Nullable Folder parent) implements Step {}
 
     private record Folder(
             String path,
@@ -60,6 +76,11 @@ public final class FileWalk {
 
     /** {@code leftOut} hears of the entries whose names are not selected. */
     public FileWalk(List<Path> files, FileSelection selection, Consumer<Path> leftOut) {
+        this(files, selection, leftOut, MAX_SORTED);
+    }
+
+    FileWalk(List<Path> files, FileSelection selection, Consumer<Path> leftOut, int maxSorted) {
+        this.maxSorted = maxSorted;
         files.forEach(file -> left.add(new Item(file, null)));
         this.selection = selection;
         this.leftOut = leftOut;
@@ -71,16 +92,21 @@ public final class FileWalk {
      * @throws IOException if the entry cannot be added; the walk can go on with the one after it
      */
     public @Nullable LocalFile next() throws IOException {
-        Item item = left.pollFirst();
-        if (item == null) {
+        Step step = left.pollFirst();
+        for (; step instanceof Listing rest; step = left.pollFirst()) {
+            readPart(rest);
+        }
+        // A listing that was closed looks like one that has ended.
+        if (closed) {
+            throw new IOException("the walk of the files is closed");
+        }
+        if (!(step instanceof Item item)) {
             return null;
         }
         try {
             return examine(item.file, item.parent);
         } catch (IOException e) {
             throw explained(item.file, e);
-        } catch (UncheckedIOException e) {
-            throw new IOException(item.file + " cannot be listed: " + e.getMessage(), e);
         }
     }
 
@@ -143,20 +169,49 @@ public final class FileWalk {
         return target.toString();
     }
 
+    @SuppressWarnings("StreamResourceLeak") // closed after its last part, or with the walk
     private void list(Path path, Folder folder) throws IOException {
+        DirectoryStream<Path> stream = Files.newDirectoryStream(path);
+        Listing listing = new Listing(path, folder, stream, stream.iterator());
+        unfinished.add(listing);
+        readPart(listing);
+    }
+
+    private void readPart(Listing listing) throws IOException {
         List<Map.Entry<String, Path>> children = new ArrayList<>();
-        try (Stream<Path> all = Files.list(path)) {
-            all.forEach(child -> {
+        boolean hasMore = false;
+        try {
+            while (children.size() < maxSorted && listing.entries.hasNext()) {
+                Path child = listing.entries.next();
                 String name = String.valueOf(child.getFileName());
                 if (selection.names().test(name)) {
                     children.add(Map.entry(name, child));
                 } else {
                     leftOut.accept(child);
                 }
-            });
+            }
+            hasMore = listing.entries.hasNext();
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(listing.path + " cannot be listed: " + e.getMessage(), e);
+        } finally {
+            if (hasMore) {
+                left.addFirst(listing);
+            } else {
+                unfinished.remove(listing);
+                listing.stream.close();
+            }
         }
         children.sort(Map.Entry.comparingByKey(Comparator.reverseOrder()));
-        children.forEach(child -> left.addFirst(new Item(child.getValue(), folder)));
+        children.forEach(child -> left.addFirst(new Item(child.getValue(), listing.folder)));
+    }
+
+    /** Closes the large folders that are being listed. Any thread may call it; {@link #next} fails afterwards. */
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        for (Listing listing : unfinished) {
+            listing.stream.close();
+        }
     }
 
     static String name(Path file) throws IOException {
