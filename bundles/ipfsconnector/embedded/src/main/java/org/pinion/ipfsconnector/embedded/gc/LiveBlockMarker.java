@@ -24,6 +24,7 @@ import org.pinion.ipfsconnector.embedded.blockstore.GcHolds;
 import org.pinion.ipfsconnector.embedded.blockstore.MarkFilter;
 import org.pinion.ipfsconnector.embedded.pinstore.PinHealth;
 import org.pinion.ipfsconnector.embedded.pinstore.PinScan;
+import org.pinion.ipfsconnector.embedded.pinstore.PinnedRanges;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -47,6 +48,7 @@ public final class LiveBlockMarker {
     private @Nullable String obstacle;
     private boolean markedOthers;
     private boolean usesIndex;
+    private @Nullable PinnedRanges ranges;
 
     /**
      * The time and memory that a collection may use.
@@ -87,7 +89,13 @@ public final class LiveBlockMarker {
     /** Those of the unmarked blocks that no pin contains; null if there is an {@link #obstacle}. */
     @Nullable
     List<Cid> withoutPin(List<Cid> unmarked) {
-        List<Cid> unpinned = usesIndex ? health.index().withoutPin(unmarked) : unmarked;
+        if (!usesIndex) {
+            return unmarked;
+        }
+        if (ranges == null) {
+            ranges = health.index().ranges(store.count(), this::checkTime);
+        }
+        List<Cid> unpinned = health.index().withoutPin(unmarked, ranges);
         if (unpinned == null) {
             obstacle = "the blocks of a pin are being indexed; try again";
         }

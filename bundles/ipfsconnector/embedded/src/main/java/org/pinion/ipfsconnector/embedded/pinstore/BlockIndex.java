@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,9 +46,6 @@ import org.pinion.spi.flow.Cursor;
 public final class BlockIndex {
     private static final byte[] BUILT = {1};
     private static final byte[] BUILDING = {0};
-
-    /** Bounds a scan, because one block can be in millions of pins. */
-    private static final int ROWS_PER_BLOCK = 4;
 
     private final Datastore datastore;
     private final BlockLists lists;
@@ -171,13 +167,19 @@ public final class BlockIndex {
      * @return null if the index did not cover every pin throughout
      * @throws ClusterException {@code UNAVAILABLE} if rows are unreadable
      */
-    public @Nullable List<Cid> withoutPin(List<Cid> rawBlocks) {
+    public @Nullable List<Cid> withoutPin(List<Cid> rawBlocks, PinnedRanges ranges) {
         long before = coverageChanges.get();
         if (!isComplete()) {
             return null;
         }
 
-        Set<Multihash> pinned = pinnedInRange(rawBlocks);
+        boolean settled = areListsSettled();
+        Map<Root, Boolean> isRecorded = new HashMap<>();
+        Set<Multihash> pinned = ranges.pinnedAmong(
+                rawBlocks,
+                root -> (settled && ranges.wasProbablyRecorded(root))
+                        || isRecorded.computeIfAbsent(
+                                root, one -> one.equals(recorded(one.cid(), new AtomicBoolean()))));
         List<Cid> unpinned = rawBlocks.stream()
                 .filter(block -> !pinned.contains(block.multihash()))
                 .filter(block -> findPin(block, root -> true).isEmpty())
@@ -185,33 +187,14 @@ public final class BlockIndex {
         return isComplete() && coverageChanges.get() == before ? unpinned : null;
     }
 
-    /** Some of the pinned blocks between the first and the last of a sorted list. One scan is several times cheaper than a seek for each. */
-    private Set<Multihash> pinnedInRange(List<Cid> blocks) {
-        Set<Multihash> pinned = new HashSet<>();
-        if (blocks.size() < 2) {
-            return pinned;
-        }
-        Map<Root, Boolean> isRecorded = new HashMap<>();
-        try {
-            datastore
-                    .scan(
-                            Space.NODE,
-                            NodeIndexRows.members(blocks.get(0)),
-                            NodeIndexRows.members(blocks.get(blocks.size() - 1)))
-                    .take(ROWS_PER_BLOCK * blocks.size())
-                    .forEach(row -> {
-                        Multihash block = NodeIndexRows.hashOfMember(row.key());
-                        if (!pinned.contains(block)
-                                && isRecorded.computeIfAbsent(
-                                        NodeIndexRows.decodeRoot(row.value()),
-                                        root -> root.equals(recorded(root.cid(), new AtomicBoolean())))) {
-                            pinned.add(block);
-                        }
-                    });
-        } catch (CorruptDataException leftToTheSingleLookups) {
-            return Set.of();
-        }
-        return pinned;
+    /** Whether no list is being written or deleted, so that the rows of a block outlast their pin only after damage or a crash. */
+    private boolean areListsSettled() {
+        return !lists.hasOrphans();
+    }
+
+    /** Starts the scans for a sweep of about so many blocks. It reads all pin records; an exception from {@code check} ends that. */
+    public PinnedRanges ranges(long blocks, Runnable check) {
+        return new PinnedRanges(datastore, blocks, check);
     }
 
     /** Whether the blocks of a pin can be named without reading them. */
@@ -269,7 +252,7 @@ public final class BlockIndex {
         }
     }
 
-    private static List<Cid> impliedRoots(Cid block) {
+    static List<Cid> impliedRoots(Cid block) {
         Multihash hash = block.multihash();
         List<Cid> roots = new ArrayList<>();
         if (block.codec() == Cid.RAW) {

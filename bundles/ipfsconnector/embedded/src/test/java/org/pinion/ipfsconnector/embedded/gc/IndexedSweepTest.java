@@ -30,6 +30,7 @@ import org.pinion.ipfsconnector.embedded.TestNode;
 import org.pinion.ipfsconnector.embedded.TestStores;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
@@ -38,6 +39,7 @@ import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
 
 /** The collection of a store that is large for its mark filter. */
 class IndexedSweepTest {
@@ -45,10 +47,12 @@ class IndexedSweepTest {
 
     private final ManualExecutors time = new ManualExecutors();
     private final AtomicInteger blockReads = new AtomicInteger();
+    private final AtomicInteger pinReads = new AtomicInteger();
     private final Datastore store = new ForwardingDatastore(new MemoryStore()) {
         @Override
         public byte[] get(Space space, byte[] key) {
             blockReads.addAndGet(space == Space.BLOCKS ? 1 : 0);
+            pinReads.addAndGet(space == Space.NODE && key[0] == NodeRows.PIN ? 1 : 0);
             return super.get(space, key);
         }
     };
@@ -119,6 +123,36 @@ class IndexedSweepTest {
         run.forEach(removed -> assertThat(removed.cid()).isNotNull());
 
         assertThat(blockReads).hasValue(0);
+        assertOnlyLiveBlocksAreLeft();
+    }
+
+    @Test
+    void pinnedBlocksAreFoundByScansAndNotBySingleReads(@TempDir Path folder) throws Exception {
+        try (TestNode node = new TestNode(new TestNetwork(), folder, Map.of(), store)) {
+            for (int i = 0; i < 300; i++) {
+                List<Block> file = TestNode.deepFile(100 + i, 200);
+                live.addAll(file);
+                node.pin(node.put(file));
+            }
+        }
+        restart();
+        collector().forEach(removed -> {});
+        pinReads.set(0);
+
+        collector().forEach(removed -> {});
+
+        assertOnlyLiveBlocksAreLeft();
+        assertThat(pinReads).hasValueLessThan(50);
+    }
+
+    @Test
+    void theRowsOfALostPinKeepNoBlock() {
+        Cid root = live.get(live.size() - 3).cid();
+        store.write(new WriteBatch().delete(Space.NODE, NodeRows.pin(root)), Datastore.Durability.SYNC);
+        live.subList(0, live.size() - 2).clear();
+
+        collector().forEach(removed -> {});
+
         assertOnlyLiveBlocksAreLeft();
     }
 
