@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pinion.adder.RemoteLeases.Location;
+import org.pinion.common.BoundedMap;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.multiformats.Cid;
@@ -46,12 +48,18 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
     /** The blocks of further roots stay protected for an hour instead of until their pins. */
     private static final int MAX_ROOTS = 1024;
 
+    private static final int MAX_RECENT = 1024;
+
     private final Delivery delivery;
     private final Destinations destinations;
     private final RemoteLeases leases;
     private final long beganNanos;
     private final List<NodeWithMeta> batch = new ArrayList<>();
     private final Set<Cid> roots = new HashSet<>();
+
+    /** Equal blocks, such as the holes of a sparse file, are sent once for each root. */
+    private final Map<Cid, Boolean> recent = new BoundedMap<>(MAX_RECENT, true);
+
     private @Nullable Cid last;
     private long batchBytes;
     private long bytesSinceHit;
@@ -84,6 +92,9 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
         last = block.cid();
         delivery.begin(block.cid());
         keepAlive();
+        if (recent.put(block.cid(), true) != null) {
+            return;
+        }
         bytesSinceHit += block.data().length;
         if (batch.isEmpty() && (uncheckedBytesLeft > 0 || !isWorthAsking())) {
             uncheckedBytesLeft -= block.data().length;
@@ -105,8 +116,10 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
     private void flush() {
         isFinding = false;
         while (!batch.isEmpty()) {
+            // The data is at hand and would repair a damaged copy, and reading that costs no more than receiving the
+            // data has.
             List<Location> locations =
-                    lookUp(batch.stream().map(NodeWithMeta::cid).toList());
+                    lookUp(batch.stream().map(NodeWithMeta::cid).toList(), true);
             for (int i = 0; i < locations.size(); i++) {
                 delivery.put(batch.get(i), locations.get(i).holders());
             }
@@ -116,8 +129,8 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
         uncheckedBytesLeft = Math.min(bytesSinceHit / 2, MAX_UNCHECKED_BYTES);
     }
 
-    private List<Location> lookUp(List<Cid> blocks) {
-        List<Location> locations = leases.locate(delivery.receivers(), blocks);
+    private List<Location> lookUp(List<Cid> blocks, boolean verify) {
+        List<Location> locations = leases.locate(delivery.receivers(), blocks, verify);
         if (locations.stream().anyMatch(location -> !location.holders().isEmpty())) {
             isFinding = true;
             bytesSinceHit = 0;
@@ -132,7 +145,7 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
         last = blocks.get(0);
         delivery.begin(blocks.get(0));
         keepAlive();
-        List<Location> locations = lookUp(blocks);
+        List<Location> locations = lookUp(blocks, false);
         List<PeerId> receivers = delivery.receivers();
         return locations.stream()
                 .map(location -> Optional.of(location)
@@ -147,12 +160,14 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
             BlockLeaseProtocol.checkAddAge(now - beganNanos);
             keptAliveNanos = now;
             delivery.keepAlive();
-            var unused = leases.locate(delivery.receivers(), List.of());
+            var unused = leases.locate(delivery.receivers(), List.of(), false);
         }
     }
 
     /** Announces a pin. The last block counts as one without this. */
     void root(Cid cid) {
+        // The pin of this root ends the protection of its blocks, so the next root needs its own.
+        recent.clear();
         if (roots.size() < MAX_ROOTS && cid.multihash().code() != Multihash.IDENTITY) {
             roots.add(cid);
         }

@@ -70,15 +70,15 @@ final class RemoteLeases implements AutoCloseable {
         return queries.isAvailable() && !silent.containsAll(peers);
     }
 
-    /** Locates the first of the blocks, at least one, and renews the leases. */
-    List<Location> locate(List<PeerId> peers, List<Cid> blocks) {
+    /** Locates the first of the blocks, at least one, and renews the leases. With {@code verify} the peers read their copies. */
+    List<Location> locate(List<PeerId> peers, List<Cid> blocks, boolean verify) {
         List<PeerId> responsive =
                 peers.stream().filter(peer -> canAskAny(List.of(peer))).toList();
         asked.addAll(responsive);
         Map<PeerId, List<Stored>> responses = new LinkedHashMap<>();
         int count = blocks.size();
-        for (PeerOutcome<Retained> outcome :
-                queries.askAll(responsive, BlockLeaseProtocol.RETAIN.within(timeout), new Retain(terms, blocks))) {
+        for (PeerOutcome<Retained> outcome : queries.askAll(
+                responsive, BlockLeaseProtocol.RETAIN.within(timeout), new Retain(terms, blocks, verify))) {
             Retained response = outcome.response().orElse(null);
             if (response == null || response.blocks().isEmpty() != blocks.isEmpty()) {
                 LOG.debug("peer {} does not tell which blocks it has: {}", outcome.peer(), outcome.error());

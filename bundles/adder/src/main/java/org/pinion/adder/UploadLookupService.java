@@ -77,7 +77,7 @@ final class UploadLookupService implements UploadLookups {
         }
         List<FoundBlocks.Result> results = new ArrayList<>();
         Map<PeerId, Integer> counts = new TreeMap<>();
-        for (Location location : leases.locate(peers, request.blocks())) {
+        for (Location location : leases.locate(peers, request.blocks(), Boolean.TRUE.equals(request.verify()))) {
             Block node = location.node();
             results.add(new FoundBlocks.Result(
                     !location.holders().isEmpty(), node == null ? List.of() : DagLinks.of(node.cid(), node.data())));
@@ -88,7 +88,8 @@ final class UploadLookupService implements UploadLookups {
                 counts.entrySet().stream()
                         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                         .map(count -> new FoundBlocks.Holder(count.getKey(), count.getValue()))
-                        .toList());
+                        .toList(),
+                UploadedFiles.REPEATABLE_LEAVES);
     }
 
     private Terms terms(Caller caller, String upload) {

@@ -18,6 +18,9 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.pinion.common.BoundedMap;
 import org.pinion.common.upload.UploadRecord;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagRoot;
@@ -31,6 +34,9 @@ import org.pinion.spi.part.Part;
 final class UploadedFiles {
     /** Far more than the links of all levels of a file. */
     private static final int MAX_UNLINKED = 100_000;
+
+    /** How many of a file's most recently used leaves a reference may name although the holders have not confirmed them yet. */
+    static final int REPEATABLE_LEAVES = 256;
 
     private final Session session;
     private final ReferencedBlocks references;
@@ -47,11 +53,14 @@ final class UploadedFiles {
      */
     DagRoot read(InputStream content) throws IOException {
         Deque<DagRoot> unlinked = new ArrayDeque<>();
+        Map<Cid, Long> sentLeaves = new BoundedMap<>(REPEATABLE_LEAVES, true);
         for (UploadRecord record = UploadRecord.read(content); record != null; record = UploadRecord.read(content)) {
             Block block = record.block();
             long bytes = record.bytes();
             if (record.cid().codec() != Cid.RAW && record.cid().codec() != Cid.DAG_PB) {
                 throw new IllegalArgumentException(record.cid() + " is not a block of a file");
+            } else if (block == null && Objects.equals(sentLeaves.get(record.cid()), bytes)) {
+                session.reuse(record.cid(), (int) bytes);
             } else if (block == null) {
                 references.add(record.cid(), bytes);
             } else if (!block.cid().multihash().matches(block.data())) {
@@ -59,6 +68,9 @@ final class UploadedFiles {
             } else {
                 bytes = link(block, unlinked);
                 session.put(block, bytes);
+                if (bytes == block.data().length) {
+                    sentLeaves.put(block.cid(), bytes);
+                }
             }
             unlinked.push(new DagRoot(record.cid(), bytes, 0));
             if (unlinked.size() > MAX_UNLINKED) {

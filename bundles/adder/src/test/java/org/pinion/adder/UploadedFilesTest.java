@@ -23,8 +23,10 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +115,21 @@ class UploadedFilesTest {
         assertThat(metered).hasValue(root.cumulativeBytes());
         assertThat(pinnedSizes).containsExactly(root.cumulativeBytes());
         assertThat(cluster.store(cluster.other).blocks).isEmpty();
+    }
+
+    @Test
+    void aLeafThatTheFileHasSentCanBeRepeatedAndTravelsOnce() throws IOException {
+        Set<Cid> sent = new HashSet<>();
+        List<UploadRecord> sparse = new ArrayList<>();
+        DagRoot holes = FileImporter.addFile(
+                new ByteArrayInputStream(new byte[4 << 20]),
+                ImportOptions.DEFAULT,
+                (block, bytes) -> sparse.add(
+                        sent.add(block.cid()) ? UploadRecord.of(block) : UploadRecord.reference(block.cid(), bytes)));
+
+        assertThat(add(sparse)).isEqualTo(holes.cid());
+
+        assertThat(cluster.store(cluster.other).blocks).hasSize(2);
     }
 
     @Test

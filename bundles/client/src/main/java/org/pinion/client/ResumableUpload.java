@@ -18,6 +18,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -180,14 +181,18 @@ final class ResumableUpload {
         boolean hasHolders = mayRefer && !peers.isEmpty();
         boolean isPlaced = params.local() || !params.pin().userAllocations().isEmpty();
         String preferred = hasHolders && !isPlaced ? preferredHolders(sample) : "";
-        if (!hasHolders || !plan.isPartlyPresent(sample)) {
+        boolean isNew = !hasHolders || !plan.isPartlyPresent(sample);
+        if (isNew && !(mayRefer && sample.repeatableLeaves() > 0 && plan.hasEqualLeaves())) {
             request.send(target -> with(target, "user-allocations", preferred), plan.streamed(progress), once);
             return;
         }
         try {
             request.send(
                     target -> with(with(target, "format", UploadParams.INCREMENTAL), "user-allocations", preferred),
-                    plan.incremental(blocks -> lookUp(id, peers, blocks), progress),
+                    plan.incremental(
+                            blocks -> isNew ? absent(blocks) : lookUp(id, peers, blocks),
+                            sample.repeatableLeaves(),
+                            progress),
                     once);
         } catch (IOException e) {
             if (e.getCause() instanceof ApiException lookup) {
@@ -195,8 +200,14 @@ final class ResumableUpload {
             }
             throw e;
         } finally {
-            succeeds(() -> lookUp(id, peers, List.of()));
+            if (!isNew) {
+                succeeds(() -> lookUp(id, peers, List.of()));
+            }
         }
+    }
+
+    private static FoundBlocks absent(List<Cid> blocks) {
+        return new FoundBlocks(Collections.nCopies(blocks.size(), new FoundBlocks.Result(false, List.of())), List.of());
     }
 
     /** The peers that have about as much as the best one. A single block, such as one of zeros, does not decide about the placement. */
@@ -217,7 +228,7 @@ final class ResumableUpload {
     }
 
     private FoundBlocks lookUp(String upload, List<PeerId> peers, List<Cid> blocks) {
-        return new ContentCalls(http).lookUp(new BlockLookup(upload, peers, blocks));
+        return new ContentCalls(http).lookUp(new BlockLookup(upload, peers, blocks, options.rehash() ? true : null));
     }
 
     /** A peer that is stopping ends an add with an error like any other, but then no longer answers. */

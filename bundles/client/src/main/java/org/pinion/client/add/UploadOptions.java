@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * How a {@link FileTree} is uploaded.
  *
  * @param hashCache a folder in which the CIDs of files are remembered by their sizes and times; null for none
- * @param rehash whether every file is read, whatever the cache says
+ * @param rehash whether every file is read, whatever the cache says, and the holders read their copies
  * @param retryFor how long a broken upload is retried without getting further; zero for never
  */
 public record UploadOptions(@Nullable Path hashCache, boolean rehash, Duration retryFor, UploadListener listener) {

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -30,6 +31,7 @@ import org.pinion.client.add.FileWalk;
 import org.pinion.client.add.LocalFile;
 import org.pinion.client.add.UploadListener;
 import org.pinion.client.http.ChunkedOutput;
+import org.pinion.common.BoundedMap;
 import org.pinion.common.upload.UploadParams;
 import org.pinion.common.upload.UploadRecord;
 import org.pinion.ipld.dag.Block;
@@ -52,6 +54,7 @@ final class IncrementalBody extends MultipartBody {
     private final AddParams params;
     private final HashCache cache;
     private final Function<List<Cid>, FoundBlocks> lookUp;
+    private final int repeatableLeaves;
     private final UploadListener listener;
 
     /** What waits for the next lookup, in the order of the body. */
@@ -70,11 +73,13 @@ final class IncrementalBody extends MultipartBody {
             AddParams params,
             HashCache cache,
             Function<List<Cid>, FoundBlocks> lookUp,
+            int repeatableLeaves,
             UploadListener listener) {
         this.walk = walk;
         this.params = params;
         this.cache = cache;
         this.lookUp = lookUp;
+        this.repeatableLeaves = repeatableLeaves;
         this.listener = listener;
     }
 
@@ -109,12 +114,14 @@ final class IncrementalBody extends MultipartBody {
             queue(out, (to, present) -> write(UploadRecord.reference(known.cid(), known.cumulativeBytes()), to));
             return;
         }
+        // The peer keeps the same list, so it changes only when a record is written.
+        Map<Cid, Boolean> sentLeaves = new BoundedMap<>(repeatableLeaves, true);
         try (InputStream content = file.open(bytes -> {})) {
             DagRoot root = FileImporter.addFile(
                     content,
                     params.attributes().of(file.attributes()),
                     options,
-                    (block, bytes) -> add(block, bytes, out));
+                    (block, bytes) -> add(block, bytes, sentLeaves, out));
             Multihash hash = root.cid().multihash();
             if (hash.code() == Multihash.IDENTITY) {
                 queue(out, (to, present) -> write(UploadRecord.of(new Block(root.cid(), hash.digest())), to));
@@ -123,19 +130,22 @@ final class IncrementalBody extends MultipartBody {
         }
     }
 
-    private void add(Block block, long cumulativeBytes, ChunkedOutput out) {
+    private void add(Block block, long cumulativeBytes, Map<Cid, Boolean> sentLeaves, ChunkedOutput out) {
         int bytes = block.data().length;
         if (cumulativeBytes == bytes) {
             leaves.add(block.cid());
         }
         batchBytes += bytes;
         queue(out, (to, present) -> {
-            if (present.contains(block.cid())) {
+            if (sentLeaves.get(block.cid()) != null || present.contains(block.cid())) {
                 write(UploadRecord.reference(block.cid(), bytes), to);
                 listener.skipped(bytes);
             } else {
                 write(UploadRecord.of(block), to);
                 listener.sent(bytes);
+                if (cumulativeBytes == bytes) {
+                    sentLeaves.put(block.cid(), true);
+                }
             }
         });
     }

@@ -43,7 +43,7 @@ import org.pinion.spi.adder.AddParams;
 
 /**
  * Makes the bodies for the attempts of one upload. New content is streamed and hashed by the peer, whose output fills the cache; the client
- * hashes only when a sample shows that the cluster has a part of it. For the caller's thread.
+ * hashes only when a sample shows that the cluster has a part of it, or that it repeats itself. For the caller's thread.
  */
 public final class UploadPlan implements AutoCloseable {
     private static final int MAX_UNCONFIRMED = 50_000;
@@ -116,6 +116,11 @@ public final class UploadPlan implements AutoCloseable {
         return ofSample.blocks().stream().limit(leaves).anyMatch(FoundBlocks.Result::present);
     }
 
+    /** Whether the sample has the same leaf twice, as that of a sparse file does. */
+    public boolean hasEqualLeaves() {
+        return sample.stream().limit(leaves).distinct().count() < leaves;
+    }
+
     /** A body with all content. */
     public StreamedBody streamed(UploadListener listener) {
         unconfirmed.clear();
@@ -141,14 +146,14 @@ public final class UploadPlan implements AutoCloseable {
         };
     }
 
-    /** Looks the cached files up, and returns a body without the blocks that the cluster has. */
-    public StreamedBody incremental(Function<List<Cid>, FoundBlocks> lookUp, UploadListener listener)
-            throws IOException {
+    /** Looks the cached files up, and returns a body without the blocks that the cluster has. See {@link FoundBlocks#repeatableLeaves}. */
+    public StreamedBody incremental(
+            Function<List<Cid>, FoundBlocks> lookUp, int repeatableLeaves, UploadListener listener) throws IOException {
         unconfirmed.clear();
         if (!cache.isEmpty()) {
             new CachedFileCheck(cache, lookUp, listener).run(files.walk());
         }
-        return new IncrementalBody(files.walk(), params, cache, lookUp, listener);
+        return new IncrementalBody(files.walk(), params, cache, lookUp, repeatableLeaves, listener);
     }
 
     /** Takes a line of the peer's output. That of a published name has no size, and is not about a path. */

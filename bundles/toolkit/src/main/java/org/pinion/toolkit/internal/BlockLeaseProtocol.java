@@ -31,7 +31,7 @@ public final class BlockLeaseProtocol {
     /** How long an add may protect blocks without pinning them, however active it is. */
     public static final Duration MAX_ADD_AGE = Duration.ofDays(7);
 
-    /** Verifies blocks and adds the intact ones to a lease, which it renews. */
+    /** Adds the blocks that the node has to a lease, which it renews. A block that is known to be damaged is absent. */
     public static final Query<Retain, Retained> RETAIN =
             new Query<>("blocks.retain", Retain.class, Retained.class, Duration.ofSeconds(30));
 
@@ -60,8 +60,15 @@ public final class BlockLeaseProtocol {
      */
     public record Terms(String id, String owner, long maxBytes) {}
 
-    /** The request of {@link #RETAIN}. */
-    public record Retain(Terms lease, List<Cid> blocks) {}
+    /**
+     * The request of {@link #RETAIN}.
+     *
+     * @param verify whether the node reads its copies of leaves instead of answering from its index
+     */
+    public record Retain(
+            Terms lease,
+            List<Cid> blocks,
+            @DocumentField(optional = true) boolean verify) {}
 
     /**
      * The results for the first blocks of the request, at least for one.

@@ -86,6 +86,16 @@ final class DamagedBlocksScenario {
         flip(rocks, "packs", content, 9 * MIB);
         assertThat(rpc("pin/verify")).contains(cid, "\"Ok\":false", "marked for repair");
         awaitRepair(cid);
+
+        // An add of the same file reads no copy, unless it is told to.
+        flip(rocks, "packs", content, 8 * MIB);
+        add(content);
+        assertThat(rpc("repo/verify")).contains("was corrupt");
+        awaitRepair(cid);
+        flip(rocks, "packs", content, 7 * MIB);
+        rocks.ctl("add", "--rehash", folder.resolve("file").toString()).expectSuccess();
+        awaitRepair(cid);
+        assertThat(rpc("repo/verify")).doesNotContain("was corrupt");
     }
 
     void damageThatIsFoundOfflineLastsUntilAnotherHolderRepairsIt() throws Exception {

@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -127,6 +128,19 @@ class UploadsTest {
                     .isEqualTo(streamed);
             assertThat(link.takeSentBytes()).as(command).isLessThan(MEGABYTE / 4);
         }
+    }
+
+    @Test
+    void theHolesOfASparseFileTravelOnce() throws Exception {
+        Path image = write("disk.img", 300_000);
+        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+            file.setLength(20 * MEGABYTE);
+        }
+
+        Content content = add("", image);
+
+        assertThat(link.takeSentBytes()).isLessThan(3 * MEGABYTE / 2);
+        assertThat(cluster.holders(content)).hasSize(3);
     }
 
     @Test

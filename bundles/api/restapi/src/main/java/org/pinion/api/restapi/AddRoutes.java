@@ -115,7 +115,10 @@ final class AddRoutes {
                     "blocks",
                     ApiSchema.arrayOf(STRING)
                             .describedAs(
-                                    "At most " + BlockLookup.MAX_BLOCKS + " CIDs; an empty list ends the protection"));
+                                    "At most " + BlockLookup.MAX_BLOCKS + " CIDs; an empty list ends the protection"))
+            .field(
+                    "verify",
+                    BOOLEAN.describedAs("Whether the peers read their copies instead of answering from their indexes"));
 
     private final CallerPart<Adder> adder;
     private final CallerPart<MergingAdder> mergingAdder;

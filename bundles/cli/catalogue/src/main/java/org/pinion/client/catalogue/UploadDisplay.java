@@ -24,7 +24,8 @@ import org.pinion.client.command.Option;
 
 /** Shows an upload's progress and retries on standard error, and ends it when the command is interrupted. Thread-safe. */
 final class UploadDisplay implements UploadListener {
-    static final Option REHASH = Option.flag("read every file, even if its size and times have not changed", "rehash");
+    static final Option REHASH =
+            Option.flag("read every file and every stored copy, even if its size and times have not changed", "rehash");
     static final Option RETRY = Option.duration("2m", "how long to retry a broken upload; 0s means never", "retry-for");
 
     private final CommandRun call;

@@ -65,10 +65,7 @@ final class BlockLeaseService implements AutoCloseable {
     private Retained retain(PeerId caller, Retain request) {
         boolean allowed = members.get().snapshot().of(caller).mayHoldContent();
         Denylist denylist = guards.denylist();
-        return repos.get()
-                .blocks()
-                .leases()
-                .retain(request.lease(), request.blocks(), cid -> !allowed || denylist.blocks(cid));
+        return repos.get().blocks().leases().retain(request, cid -> !allowed || denylist.blocks(cid));
     }
 
     private Next expire(JobRun run) {

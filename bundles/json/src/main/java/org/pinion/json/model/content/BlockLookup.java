@@ -14,9 +14,11 @@
 package org.pinion.json.model.content;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Document;
+import org.pinion.json.document.DocumentField;
 
 /**
  * Asks which blocks of an upload the cluster has.
@@ -24,8 +26,18 @@ import org.pinion.json.document.Document;
  * @param upload a random ID under which the blocks that are found are protected from garbage collection; empty for a sample
  * @param peers the peers to ask; empty for all
  * @param blocks an empty list ends the protection
+ * @param verify whether the peers read their copies, which finds unknown damage, instead of answering from their indexes; null for false
  */
-public record BlockLookup(String upload, List<PeerId> peers, List<Cid> blocks) implements Document {
+public record BlockLookup(
+        String upload,
+        List<PeerId> peers,
+        List<Cid> blocks,
+        @DocumentField(optional = true) @Nullable Boolean verify) implements Document {
     /** The most blocks of one lookup. */
     public static final int MAX_BLOCKS = 512;
+
+    /** A lookup that the peers answer from their indexes. */
+    public BlockLookup(String upload, List<PeerId> peers, List<Cid> blocks) {
+        this(upload, peers, blocks, null);
+    }
 }

@@ -25,9 +25,18 @@ public record FoundBlocks(
         List<Result> blocks,
 
         @DocumentField("The peers that have any of them, in descending order of their number")
-        List<Holder> peers)
+        List<Holder> peers,
+
+        @DocumentField(
+                value = "How many of a file's most recently used leaves an incremental upload may repeat by reference",
+                optional = true)
+        int repeatableLeaves)
         implements Document {
-    /** Whether a peer has an intact copy of a block, and the block's links if so. */
+    /** The response of a peer that takes no references to leaves of the same upload. */
+    public FoundBlocks(List<Result> blocks, List<Holder> peers) {
+        this(blocks, peers, 0);
+    }
+    /** Whether a peer has a copy of a block that is not known to be damaged, and the block's links if so. */
     public record Result(boolean present, List<Cid> links) {}
 
     /** How many of the blocks a peer has. */

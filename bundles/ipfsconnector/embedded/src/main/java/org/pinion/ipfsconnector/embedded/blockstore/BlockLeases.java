@@ -29,6 +29,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.toolkit.internal.BlockLeaseProtocol;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.End;
+import org.pinion.toolkit.internal.BlockLeaseProtocol.Retain;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retained;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Stored;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Terms;
@@ -89,13 +90,14 @@ public final class BlockLeases {
     }
 
     /** Looks up as many of the blocks as fit into one response. */
-    public Retained retain(Terms terms, List<Cid> blocks, Predicate<Cid> isBlocked) {
+    public Retained retain(Retain request, Predicate<Cid> isBlocked) {
+        Terms terms = request.lease();
         long began = nanoTime.getAsLong();
         List<Stored> results = new ArrayList<>();
         long dataBytes = 0;
         long instance = renew(terms);
-        for (Cid cid : blocks) {
-            Stored stored = isBlocked.test(cid) ? Stored.ABSENT : find(terms, cid);
+        for (Cid cid : request.blocks()) {
+            Stored stored = isBlocked.test(cid) ? Stored.ABSENT : find(terms, cid, request.verify());
             instance = instance == 0 ? renew(terms) : instance;
             // Without an instance, the add would not notice that the lease was ended just now.
             results.add(instance == 0 && !terms.id().isEmpty() ? Stored.ABSENT : stored);
@@ -107,23 +109,18 @@ public final class BlockLeases {
         return new Retained(instance, results);
     }
 
-    private Stored find(Terms terms, Cid cid) {
+    private Stored find(Terms terms, Cid cid, boolean verify) {
         Entry entry = store.entry(cid.multihash());
         if (entry == null || (entry.mayLink(cid) && entry.bytes() > MAX_NODE_BYTES)) {
             return Stored.ABSENT;
         }
-        // An add repeats the lookups of its client, which have just verified these blocks.
-        boolean needsRead = entry.mayLink(cid) || !terms.owner().isEmpty() || !isLeased(cid);
+        boolean needsRead = verify || entry.mayLink(cid);
         byte[] data = needsRead ? store.get(cid) : null;
         boolean isHeld = (data != null || !needsRead) && (terms.id().isEmpty() || hold(terms, cid, entry.bytes()));
         // A garbage collection may have removed it before the hold began.
         return isHeld && store.entry(cid.multihash()) != null
                 ? new Stored(entry.bytes(), entry.mayLink(cid) ? data : null)
                 : Stored.ABSENT;
-    }
-
-    private synchronized boolean isLeased(Cid cid) {
-        return leases.values().stream().anyMatch(lease -> lease.held.contains(cid.toV1(), store.datastore()));
     }
 
     private synchronized boolean hold(Terms terms, Cid cid, int bytes) {

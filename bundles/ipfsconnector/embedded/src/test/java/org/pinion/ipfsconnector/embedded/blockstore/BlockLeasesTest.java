@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.End;
+import org.pinion.toolkit.internal.BlockLeaseProtocol.Retain;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Retained;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Stored;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Terms;
@@ -53,7 +55,7 @@ class BlockLeasesTest {
     }
 
     private Retained retain(Terms terms, Cid... cids) {
-        return leases.retain(terms, List.of(cids), cid -> false);
+        return leases.retain(new Retain(terms, List.of(cids), false), cid -> false);
     }
 
     private long collect() {
@@ -98,16 +100,20 @@ class BlockLeasesTest {
     }
 
     @Test
-    void aDamagedOrBlockedBlockIsAbsent() {
+    void aBlockedBlockIsAbsentAndADamagedOneOnceItHasBeenRead() {
         List<Cid> cids = List.of(garbage(1), garbage(2), garbage(3));
         store.write(
                 new WriteBatch().put(Space.BLOCKS, cids.get(0).multihash().bytes(), new byte[10]),
                 Datastore.Durability.SYNC);
 
-        assertThat(leases.retain(new Terms("1", "", 100), cids, cids.get(1)::equals)
-                        .blocks())
-                .extracting(Stored::bytes)
-                .containsExactly(-1, -1, 10);
+        Function<Boolean, List<Integer>> sizes = verify ->
+                leases.retain(new Retain(new Terms("1", "", 100), cids, verify), cids.get(1)::equals).blocks().stream()
+                        .map(Stored::bytes)
+                        .toList();
+
+        assertThat(sizes.apply(false)).as("from the index").containsExactly(10, -1, 10);
+        assertThat(sizes.apply(true)).as("after a read").containsExactly(-1, -1, 10);
+        assertThat(sizes.apply(false)).as("with known damage").containsExactly(-1, -1, 10);
     }
 
     @Test
