@@ -73,6 +73,7 @@ public final class Bench {
             "announce",
             "lookup",
             "crowd",
+            "overload",
             "lasting");
     private static final int STARTS = 5;
     private static final int LISTINGS = 5;
@@ -160,6 +161,7 @@ public final class Bench {
             case "raft" -> new RaftBench(folder.resolve("raft"), table).run();
             case "lookup" -> new LookupBench(folder.resolve("lookup"), table).run();
             case "crowd" -> new CrowdBench(folder.resolve("crowd"), table).run();
+            case "overload" -> new OverloadBench(folder.resolve("overload"), table).run();
             case "lasting" -> new LastingLoadBench(folder.resolve("lasting"), table).run();
             case "announce" -> new AnnounceBench(folder.resolve("announce"), table).run();
             case "daily" -> new DailyBench(folder.resolve("daily"), table).run();

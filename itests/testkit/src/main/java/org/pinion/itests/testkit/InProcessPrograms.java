@@ -25,6 +25,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,8 +66,8 @@ final class InProcessPrograms {
     }
 
     /** Runs {@code ipfs-cluster-ctl} with an environment added to ours. The command must not read standard input. */
-    static Program.Result ctl(Map<String, String> variables, String... arguments) {
-        return run(variables, arguments, (out, err, environment) -> {
+    static Program.Result ctl(Duration limit, Map<String, String> variables, String... arguments) {
+        return run(limit, variables, arguments, (out, err, environment) -> {
             Class<?> ctl = LOADER.loadClass("org.pinion.cli.ctl.Ctl");
             Constructor<?> constructor =
                     ctl.getConstructor(PrintStream.class, PrintStream.class, Map.class, Clock.class, Path.class);
@@ -77,7 +78,7 @@ final class InProcessPrograms {
 
     /** Runs {@code ipfs-cluster-service} with an environment added to ours, and with empty input. */
     static Program.Result service(Map<String, String> variables, String... arguments) {
-        return run(variables, arguments, (out, err, environment) -> {
+        return run(Program.LIMIT, variables, arguments, (out, err, environment) -> {
             Class<?> surroundings = LOADER.loadClass("org.pinion.cli.launcher.Surroundings");
             Constructor<?> constructor =
                     surroundings.getConstructor(InputStream.class, PrintStream.class, PrintStream.class, Map.class);
@@ -89,7 +90,8 @@ final class InProcessPrograms {
         });
     }
 
-    private static Program.Result run(Map<String, String> variables, String[] arguments, EntryPoint program) {
+    private static Program.Result run(
+            Duration limit, Map<String, String> variables, String[] arguments, EntryPoint program) {
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.putAll(variables);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -103,11 +105,11 @@ final class InProcessPrograms {
         thread.start();
         String name = Arrays.toString(arguments);
         try {
-            int exitCode = (Integer) command.get(Program.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            int exitCode = (Integer) command.get(limit.toSeconds(), TimeUnit.SECONDS);
             return new Program.Result(exitCode, out.toString(UTF_8), err.toString(UTF_8));
         } catch (TimeoutException e) {
-            AssertionError failure = new AssertionError("did not end within " + Program.LIMIT.toSeconds() + " s: "
-                    + name + "\n" + out.toString(UTF_8) + err.toString(UTF_8));
+            AssertionError failure = new AssertionError("did not end within " + limit.toSeconds() + " s: " + name + "\n"
+                    + out.toString(UTF_8) + err.toString(UTF_8));
             // The command's stack shows where it hangs.
             failure.setStackTrace(thread.getStackTrace());
             throw failure;

@@ -392,11 +392,16 @@ public final class TestPeer implements AutoCloseable {
         if (needsOwnProcess()) {
             return launchCtl(arguments);
         }
+        return ctlWithin(Program.LIMIT, arguments);
+    }
+
+    /** Runs {@code ipfs-cluster-ctl} in this JVM, and fails if it takes longer than the limit. */
+    public Program.Result ctlWithin(Duration limit, String... arguments) {
         Map<String, String> variables = new TreeMap<>(environment);
         variables.put(
                 "PINION_CONTEXTS",
                 folder.toAbsolutePath().resolve("contexts.json").toString());
-        return InProcessPrograms.ctl(variables, withHost(arguments));
+        return InProcessPrograms.ctl(limit, variables, withHost(arguments));
     }
 
     /** Runs {@code ipfs-cluster-ctl} against this peer, through its launcher script and in the peer's folder. */
