@@ -37,9 +37,12 @@ import org.pinion.ipfsconnector.embedded.ScriptedPushPeer.Wire;
 import org.pinion.ipfsconnector.embedded.push.PushService;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
+import org.pinion.itests.testkit.Await;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoGc;
+import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.replication.PushStream;
 import org.pinion.spi.replication.PushTicket;
@@ -184,21 +187,24 @@ class BlockPushTest {
 
     @Test
     @Tag("slow")
-    void forwarderLimitsWhatAllPushesTogetherBufferForASilentHolder() throws Exception {
+    void forwarderBuffersLittleForASilentHolderOnceTheBudgetIsFull() throws Exception {
         Node first = nodes.node("first", Map.of());
         List<Block> blocks = file.subList(0, 15);
         List<Wire> forwarded = new ArrayList<>();
         try (ScriptedPushPeer silent = new ScriptedPushPeer()) {
-            for (int i = 0; i < 12; i++) {
+            for (int i = 0; i < 2; i++) {
                 CompletableFuture<Wire> forwarding = silent.acceptAsLast();
                 List<PushStream> streams = chain(ticket(first), silent.ticket());
                 forwarded.add(forwarding.join());
+                if (i == 1) {
+                    exhaustBudget();
+                }
                 // Each push uses a whole window, as those of different senders do.
                 blocks.forEach(block -> streams.forEach(stream -> stream.send(block)));
                 awaitStored(streams.subList(0, 1));
             }
 
-            assertThatThrownBy(() -> forwarded.get(11).in().readAllBytes()).hasMessageContaining("reset");
+            assertThatThrownBy(() -> forwarded.get(1).in().readAllBytes()).hasMessageContaining("reset");
             assertThat(forwarded.get(0).in().readAllBytes().length).isGreaterThan(15 << 18);
         }
     }
@@ -220,6 +226,16 @@ class BlockPushTest {
             streams.forEach(PushStream::abort);
             assertThat(fill(stream)).isBetween(4L << 20, 9L << 19);
         }
+    }
+
+    private void exhaustBudget() {
+        MemoryBudget memory = nodes.executors.memory();
+        Await.until(
+                "the stream has its memory",
+                Duration.ofSeconds(30),
+                () -> memory.reservations(MemoryUse.PUSH) > 0 ? "" : "not yet",
+                () -> "");
+        memory.tryReserve(MemoryUse.PUSH, "others", 1).orElseThrow().resize(memory.totalBytes());
     }
 
     /** Sends until the window is full, and returns the backlog. */
