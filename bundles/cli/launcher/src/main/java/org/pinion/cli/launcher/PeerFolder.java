@@ -204,8 +204,9 @@ final class PeerFolder {
         return true;
     }
 
+    /** A peer does not start from a cache that another Java release has resolved. */
     private String cacheKey() throws IOException {
-        return stamp() + "\n" + home + "\n";
+        return stamp() + " java " + Runtime.version().feature() + "\n" + home + "\n";
     }
 
     private String stamp() throws IOException {
