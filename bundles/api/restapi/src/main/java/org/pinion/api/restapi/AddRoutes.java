@@ -116,7 +116,7 @@ final class AddRoutes {
                     ApiSchema.arrayOf(STRING)
                             .describedAs(
                                     "At most " + BlockLookup.MAX_BLOCKS + " CIDs; an empty list ends the protection"))
-            .field(
+            .optionalField(
                     "verify",
                     BOOLEAN.describedAs("Whether the peers read their copies instead of answering from their indexes"));
 
