@@ -13,6 +13,7 @@
  */
 package org.pinion.maintenance.scrub;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -92,7 +93,11 @@ final class PinVerifier {
                 finish(current);
             } else {
                 remember(current.lastSibling());
-                List<Cid> links = recent.contains(block) ? List.of() : links(current, block);
+                List<Cid> links =
+                        recent.contains(block) || isVerifiedInPass(current, block) ? List.of() : links(current, block);
+                if (links.size() > 1 && isShareable(current, block)) {
+                    rows.putEntered(block.cid(), current);
+                }
                 current.advance(block, links);
                 remember(block);
             }
@@ -105,6 +110,24 @@ final class PinVerifier {
             skip(current, "the links of a block cannot be decoded: " + undecodable.getMessage());
         }
         return cost;
+    }
+
+    /** A pin that is verified again after a repair is read whole. */
+    private boolean isShareable(ResumableWalk current, Step block) {
+        return isOfPass(current)
+                && block.depth() < 0
+                && block.cid().codec() != Cid.RAW
+                && !block.equals(current.root());
+    }
+
+    private boolean isOfPass(ResumableWalk current) {
+        return progress.running && Objects.equals(current.root().cid(), progress.position);
+    }
+
+    /** The versions of a folder are far apart in a pass, so {@link #recent} has forgotten what they share. */
+    private boolean isVerifiedInPass(ResumableWalk current, Step block) {
+        Instant began = progress.started;
+        return began != null && isShareable(current, block) && rows.isVerifiedBelow(block.cid(), began);
     }
 
     private void remember(@Nullable Step block) {
@@ -159,7 +182,7 @@ final class PinVerifier {
             // The next pin may skip only sub-DAGs that are known to be intact.
             forgetBlocks();
         }
-        if (!unpinned && Objects.equals(current.root().cid(), progress.position) && progress.running) {
+        if (!unpinned && isOfPass(current)) {
             progress.pins.incrementAndGet();
         }
         unpinned = false;

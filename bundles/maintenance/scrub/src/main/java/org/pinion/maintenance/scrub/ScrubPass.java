@@ -73,6 +73,7 @@ final class ScrubPass {
     }
 
     void begin() {
+        rows.deleteEntered();
         progress.begin(services.now());
         upcoming.clear();
         filesDone = false;
@@ -167,6 +168,7 @@ final class ScrubPass {
     private void finish() {
         PinState pins = services.pins().get();
         rows.deleteVerified(cid -> !pins.contains(cid));
+        rows.deleteEntered();
         progress.finished = services.now();
         progress.running = false;
         checkpoint();

@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * c = the operator's requests     p = progress of the pass     w = position inside the current pin
  * v CID = when the pin was last verified      d CID BLOCK = unrepaired damage      q CID = to be verified again
+ * s CID = the pin and the start of the walk that has entered this sub-DAG in the current pass
  * </pre>
  */
 final class ScrubRows {
@@ -110,6 +111,30 @@ final class ScrubRows {
 
     void putVerified(Cid root, Instant when) {
         write(put(batch(), key('v', root), out -> out.writeLong(when.toEpochMilli())));
+    }
+
+    /** Records that a walk is about to verify all blocks below a node. */
+    void putEntered(Cid node, ResumableWalk walk) {
+        write(put(batch(), key('s', node), out -> {
+            writeCid(out, walk.root().cid());
+            out.writeLong(walk.started().toEpochMilli());
+        }));
+    }
+
+    /** Whether a walk that began no earlier than {@code since} has entered a node, and has found its whole pin intact. */
+    boolean isVerifiedBelow(Cid node, Instant since) {
+        return get(key('s', node), in -> {
+                    Cid root = readCid(in);
+                    long startedMillis = in.readLong();
+                    return root != null
+                            && startedMillis >= since.toEpochMilli()
+                            && verified(root).equals(Optional.of(Instant.ofEpochMilli(startedMillis)));
+                })
+                .orElse(false);
+    }
+
+    void deleteEntered() {
+        write(new WriteBatch().deleteRange(Space.META, key('s'), key('t')));
     }
 
     /** Deletes the verification times of the CIDs that match. */

@@ -224,6 +224,39 @@ class ScrubTest {
     }
 
     @Test
+    void eachPassReadsWhatVersionsShareOnceAlsoAcrossARestart() {
+        List<Cid> files = leaves(20);
+        Cid shared = parent(files);
+        List<Cid> versions = Stream.generate(() -> pin(parent(List.of(shared, parent(leaves(20))))))
+                .limit(3)
+                .toList();
+
+        scrubFor(5);
+        restart(false);
+        executors.advance(Duration.ofSeconds(30));
+
+        assertThat(versions).allSatisfy(root -> assertThat(copy(root)).containsEntry("state", "verified"));
+        assertThat(node.reads).containsOnlyOnce(files.get(0));
+        node.reads.clear();
+        scrubFor(30);
+        assertThat(node.reads).containsOnlyOnce(files.get(0));
+    }
+
+    @Test
+    void damageInASharedSubDagIsFoundInEveryVersion() {
+        List<Cid> files = leaves(3);
+        Cid shared = parent(files);
+        List<Cid> versions =
+                leaves(2).stream().map(own -> pin(parent(List.of(shared, own)))).toList();
+        node.blocks.remove(files.get(1));
+        otherNode.blocks.remove(files.get(1));
+
+        scrubFor(10);
+
+        assertThat(versions).allSatisfy(root -> assertThat(copy(root)).containsEntry("state", "damaged"));
+    }
+
+    @Test
     void readsASharedSubDagOnce() {
         Cid below = leaves(1).get(0);
         for (int level = 0; level < 60; level++) {
