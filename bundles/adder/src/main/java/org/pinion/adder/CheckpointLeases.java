@@ -68,7 +68,11 @@ final class CheckpointLeases implements AutoCloseable {
         }
         do {
             List<Cid> batch = List.copyOf(unleased.subList(0, Math.min(unleased.size(), BlockLookup.MAX_BLOCKS)));
-            unleased.subList(0, leases.locate(peers, batch, false).size()).clear();
+            unleased.subList(
+                            0,
+                            leases.locate(peers, batch, RemoteLeases.Lookup.BLOCKS)
+                                    .size())
+                    .clear();
         } while (!unleased.isEmpty());
     }
 

@@ -55,6 +55,7 @@ import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.Workers;
@@ -66,6 +67,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;
+import org.pinion.toolkit.internal.QuotaAwareTarget;
 import org.pinion.toolkit.internal.UploadLookups;
 
 /**
@@ -167,7 +169,12 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     }
 
     private Cid add(AddSource source, AddParams params, AddOutput output, Ports.Pinner pinner) throws IOException {
-        AddTarget unmetered = new AddTarget() {
+        AddTarget unmetered = new QuotaAwareTarget() {
+            @Override
+            public boolean hasQuota() {
+                return false;
+            }
+
             @Override
             public void receive(int bytes) {}
 
@@ -205,15 +212,16 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         LastLine lines = new LastLine(output);
         SizeLimit limit = guards.sizeLimit();
         SizeRecorder recorder = sizes.now();
+        Denylist denylist = guards.denylist();
         try (FolderMemory entries = new FolderMemory(memory);
                 MeteredSession session = new MeteredSession(
                         params.shard()
                                 ? new ShardedSession(ports, options, !params.noPin(), lines)
-                                : new PlainSession(ports, options, params),
+                                : new PlainSession(ports, options, params, lookup(target, limit, denylist)),
                         limit,
                         params,
                         target::receive)) {
-            Session checked = DenylistSession.of(session, guards.denylist());
+            Session checked = DenylistSession.of(session, denylist);
             Roots builder = params.format().equals("car")
                     ? new CarRoots(params, checked, lines, this::isHere, elsewhere)
                     : new FileRoots(params, checked, lines, elsewhere.blocks(), hashes, entries);
@@ -229,6 +237,15 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
             lines.finish(session.holders());
             return roots.get(roots.size() - 1);
         }
+    }
+
+    /** A quota, a size limit and a denylist have to see every block. */
+    private static RemoteLeases.Lookup lookup(AddTarget target, SizeLimit limit, Denylist denylist) {
+        boolean isUnchecked = target instanceof QuotaAwareTarget aware
+                && !aware.hasQuota()
+                && limit.equals(SizeLimit.NONE)
+                && denylist.isEmpty();
+        return isUnchecked ? RemoteLeases.Lookup.SUBTREES : RemoteLeases.Lookup.BLOCKS;
     }
 
     private static Pin asDirect(Pin pin) {

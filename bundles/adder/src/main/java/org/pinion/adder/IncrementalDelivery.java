@@ -119,7 +119,7 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
             // The data is at hand and would repair a damaged copy, and reading that costs no more than receiving the
             // data has.
             List<Location> locations =
-                    lookUp(batch.stream().map(NodeWithMeta::cid).toList(), true);
+                    lookUp(batch.stream().map(NodeWithMeta::cid).toList(), RemoteLeases.Lookup.VERIFY);
             for (int i = 0; i < locations.size(); i++) {
                 delivery.put(batch.get(i), locations.get(i).holders());
             }
@@ -129,8 +129,8 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
         uncheckedBytesLeft = Math.min(bytesSinceHit / 2, MAX_UNCHECKED_BYTES);
     }
 
-    private List<Location> lookUp(List<Cid> blocks, boolean verify) {
-        List<Location> locations = leases.locate(delivery.receivers(), blocks, verify);
+    private List<Location> lookUp(List<Cid> blocks, RemoteLeases.Lookup lookup) {
+        List<Location> locations = leases.locate(delivery.receivers(), blocks, lookup);
         if (locations.stream().anyMatch(location -> !location.holders().isEmpty())) {
             isFinding = true;
             bytesSinceHit = 0;
@@ -141,11 +141,11 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
     }
 
     /** See {@link Session#locate}. */
-    List<Optional<Location>> locate(List<Cid> blocks) {
+    List<Optional<Location>> locate(List<Cid> blocks, RemoteLeases.Lookup lookup) {
         last = blocks.get(0);
         delivery.begin(blocks.get(0));
         keepAlive();
-        List<Location> locations = lookUp(blocks, false);
+        List<Location> locations = lookUp(blocks, lookup);
         List<PeerId> receivers = delivery.receivers();
         return locations.stream()
                 .map(location -> Optional.of(location)
@@ -160,7 +160,7 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
             BlockLeaseProtocol.checkAddAge(now - beganNanos);
             keptAliveNanos = now;
             delivery.keepAlive();
-            var unused = leases.locate(delivery.receivers(), List.of(), false);
+            var unused = leases.locate(delivery.receivers(), List.of(), RemoteLeases.Lookup.BLOCKS);
         }
     }
 

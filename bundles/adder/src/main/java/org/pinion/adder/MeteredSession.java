@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
@@ -45,6 +46,13 @@ final class MeteredSession extends ForwardingSession {
     public void put(Block block, long cumulativeBytes) throws IOException {
         count(block.cid(), block.data().length);
         super.put(block, cumulativeBytes);
+    }
+
+    @Override
+    public List<Optional<RemoteLeases.Location>> locate(List<Cid> blocks) {
+        List<Optional<RemoteLeases.Location>> locations = super.locate(blocks);
+        exact &= locations.stream().flatMap(Optional::stream).noneMatch(RemoteLeases.Location::isCompleteAtAllHolders);
+        return locations;
     }
 
     @Override

@@ -29,9 +29,11 @@ final class PlainSession implements Session {
     private final Ports ports;
     private final PinOptions options;
     private final boolean pins;
+    private final RemoteLeases.Lookup lookup;
     private final IncrementalDelivery delivery;
 
-    PlainSession(Ports ports, PinOptions options, AddParams params) {
+    PlainSession(Ports ports, PinOptions options, AddParams params, RemoteLeases.Lookup lookup) {
+        this.lookup = lookup;
         this.ports = ports;
         this.options = options;
         pins = !params.noPin();
@@ -44,7 +46,7 @@ final class PlainSession implements Session {
 
     @Override
     public List<Optional<RemoteLeases.Location>> locate(List<Cid> blocks) {
-        return delivery.locate(blocks);
+        return delivery.locate(blocks, lookup);
     }
 
     @Override

@@ -105,12 +105,15 @@ final class ReferencedBlocks {
     }
 
     private void descend(Claim claim, int blockBytes, List<PbLink> links) {
-        long actual = blockBytes + links.stream().mapToLong(PbLink::tsize).sum();
+        checkSize(claim, blockBytes + links.stream().mapToLong(PbLink::tsize).sum());
+        links.forEach(link -> push(new Claim(link.cid(), link.tsize())));
+    }
+
+    private static void checkSize(Claim claim, long actual) {
         if (actual != claim.cumulativeBytes) {
             throw new IllegalArgumentException(
                     claim.cid + " has a size of " + actual + ", not " + claim.cumulativeBytes);
         }
-        links.forEach(link -> push(new Claim(link.cid(), link.tsize())));
     }
 
     private void resolveBatch() throws IOException {
@@ -123,6 +126,8 @@ final class ReferencedBlocks {
             Location location = locations.get(i).orElse(null);
             if (location == null) {
                 lacking.add(claims.get(i));
+            } else if (location.isCompleteAtAllHolders()) {
+                checkSize(claims.get(i), location.subtreeBytes());
             } else {
                 Block node = location.node();
                 descend(claims.get(i), location.bytes(), node == null ? List.of() : links(node));

@@ -54,10 +54,25 @@ final class RemoteLeases implements AutoCloseable {
      * Where a block is.
      *
      * @param bytes its size, if it has holders
-     * @param node the verified block if it may have links and has holders
+     * @param node the verified block if it may have links, and a holder has not reported it as a complete subtree
+     * @param subtreeBytes its cumulative size if a holder has all blocks below it; otherwise 0
      */
     record Location(
-            Set<PeerId> holders, int bytes, @Nullable Block node) {}
+            Set<PeerId> holders, int bytes, @Nullable Block node, long subtreeBytes) {
+        boolean isCompleteAtAllHolders() {
+            return subtreeBytes > 0 && node == null;
+        }
+    }
+
+    /** How closely the peers look at their blocks. */
+    enum Lookup {
+        /** They read their copies. */
+        VERIFY,
+        /** They answer from their indexes, for each block. */
+        BLOCKS,
+        /** They may also answer for a whole subtree. */
+        SUBTREES
+    }
 
     /** {@code timeout} is how long a peer may take for one lookup. */
     RemoteLeases(Queries queries, Terms terms, Duration timeout) {
@@ -70,15 +85,17 @@ final class RemoteLeases implements AutoCloseable {
         return queries.isAvailable() && !silent.containsAll(peers);
     }
 
-    /** Locates the first of the blocks, at least one, and renews the leases. With {@code verify} the peers read their copies. */
-    List<Location> locate(List<PeerId> peers, List<Cid> blocks, boolean verify) {
+    /** Locates the first of the blocks, at least one, and renews the leases. */
+    List<Location> locate(List<PeerId> peers, List<Cid> blocks, Lookup lookup) {
         List<PeerId> responsive =
                 peers.stream().filter(peer -> canAskAny(List.of(peer))).toList();
         asked.addAll(responsive);
         Map<PeerId, List<Stored>> responses = new LinkedHashMap<>();
         int count = blocks.size();
         for (PeerOutcome<Retained> outcome : queries.askAll(
-                responsive, BlockLeaseProtocol.RETAIN.within(timeout), new Retain(terms, blocks, verify))) {
+                responsive,
+                BlockLeaseProtocol.RETAIN.within(timeout),
+                new Retain(terms, blocks, lookup == Lookup.VERIFY, lookup == Lookup.SUBTREES))) {
             Retained response = outcome.response().orElse(null);
             if (response == null || response.blocks().isEmpty() != blocks.isEmpty()) {
                 LOG.debug("peer {} does not tell which blocks it has: {}", outcome.peer(), outcome.error());
@@ -97,6 +114,7 @@ final class RemoteLeases implements AutoCloseable {
     private static Location location(Cid cid, int index, Map<PeerId, List<Stored>> responses) {
         Set<PeerId> holders = new HashSet<>();
         int bytes = 0;
+        long subtreeBytes = 0;
         Block node = null;
         for (Map.Entry<PeerId, List<Stored>> response : responses.entrySet()) {
             Stored stored = response.getValue().get(index);
@@ -104,10 +122,11 @@ final class RemoteLeases implements AutoCloseable {
             if (stored.bytes() >= 0 && (data == null || cid.multihash().matches(data))) {
                 holders.add(response.getKey());
                 bytes = Math.max(bytes, stored.bytes());
+                subtreeBytes = Math.max(subtreeBytes, stored.subtreeBytes());
                 node = data == null ? node : new Block(cid, data);
             }
         }
-        return new Location(holders, bytes, node);
+        return new Location(holders, bytes, node, subtreeBytes);
     }
 
     /** Has the peers keep their leased blocks for the pins of these roots, and returns why some cannot. */

@@ -77,10 +77,12 @@ final class UploadLookupService implements UploadLookups {
         }
         List<FoundBlocks.Result> results = new ArrayList<>();
         Map<PeerId, Integer> counts = new TreeMap<>();
-        for (Location location : leases.locate(peers, request.blocks(), Boolean.TRUE.equals(request.verify()))) {
+        for (Location location : leases.locate(peers, request.blocks(), lookup(request))) {
             Block node = location.node();
             results.add(new FoundBlocks.Result(
-                    !location.holders().isEmpty(), node == null ? List.of() : DagLinks.of(node.cid(), node.data())));
+                    !location.holders().isEmpty(),
+                    node == null ? List.of() : DagLinks.of(node.cid(), node.data()),
+                    location.subtreeBytes() > 0));
             location.holders().forEach(peer -> counts.merge(peer, 1, Integer::sum));
         }
         return new FoundBlocks(
@@ -90,6 +92,13 @@ final class UploadLookupService implements UploadLookups {
                         .map(count -> new FoundBlocks.Holder(count.getKey(), count.getValue()))
                         .toList(),
                 UploadedFiles.REPEATABLE_LEAVES);
+    }
+
+    private static RemoteLeases.Lookup lookup(BlockLookup request) {
+        if (Boolean.TRUE.equals(request.verify())) {
+            return RemoteLeases.Lookup.VERIFY;
+        }
+        return Boolean.TRUE.equals(request.subtrees()) ? RemoteLeases.Lookup.SUBTREES : RemoteLeases.Lookup.BLOCKS;
     }
 
     private Terms terms(Caller caller, String upload) {

@@ -99,7 +99,7 @@ class UploadedFilesTest {
                             .flatMap(cid -> records.stream()
                                     .filter(record -> record.cid().toString().equals(cid.toString())))
                             .map(record -> new BlockLeaseProtocol.Stored(
-                                    (int) record.bytes(), record.block().data()))
+                                    (int) record.bytes(), record.block().data(), 0))
                             .toList();
             return completedFuture(Documents.toMap(new BlockLeaseProtocol.Retained(1, found)));
         })));

@@ -193,7 +193,7 @@ final class ResumableUpload {
                             blocks -> isNew ? absent(blocks) : lookUp(id, peers, blocks),
                             sample.repeatableLeaves(),
                             progress),
-                    once);
+                    plan.withOmittedLines(once));
         } catch (IOException e) {
             if (e.getCause() instanceof ApiException lookup) {
                 throw lookup;
@@ -228,7 +228,8 @@ final class ResumableUpload {
     }
 
     private FoundBlocks lookUp(String upload, List<PeerId> peers, List<Cid> blocks) {
-        return new ContentCalls(http).lookUp(new BlockLookup(upload, peers, blocks, options.rehash() ? true : null));
+        return new ContentCalls(http)
+                .lookUp(new BlockLookup(upload, peers, blocks, options.rehash() ? true : null, true));
     }
 
     /** A peer that is stopping ends an add with an error like any other, but then no longer answers. */

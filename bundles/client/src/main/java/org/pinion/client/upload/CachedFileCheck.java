@@ -21,33 +21,35 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pinion.client.add.FileWalk;
-import org.pinion.client.add.LocalFile;
 import org.pinion.client.add.UploadListener;
-import org.pinion.ipld.dag.DagRoot;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.model.content.BlockLookup;
 import org.pinion.json.model.content.FoundBlocks;
+import org.pinion.spi.adder.AddParams;
+import org.pinion.spi.adder.AddSource.Kind;
 
-/** Forgets the cached files of which the cluster lacks a block. It runs before the add, which would time out meanwhile. For one thread. */
+/**
+ * Finds the unchanged folders that the cluster has complete, and forgets the cached files of which it lacks a block. It runs before the add,
+ * which would time out meanwhile. For one thread.
+ */
 final class CachedFileCheck {
     private final HashCache cache;
     private final Function<List<Cid>, FoundBlocks> lookUp;
     private final UploadListener listener;
+    private final OmittedFolders complete = new OmittedFolders();
 
     /** A stack, so that the walk goes deep first and stays small. */
     private final Deque<Wanted> pending = new ArrayDeque<>();
 
-    private record Wanted(Cid cid, CachedFile file) {}
+    private record Wanted(Cid cid, Candidate of) {}
 
-    private static final class CachedFile {
-        final UUID key;
-        final long bytes;
+    private static final class Candidate {
+        final KnownEntry entry;
         long openBlocks = 1;
         boolean isIncomplete;
 
-        CachedFile(UUID key, long bytes) {
-            this.key = key;
-            this.bytes = bytes;
+        Candidate(KnownEntry entry) {
+            this.entry = entry;
         }
     }
 
@@ -57,19 +59,23 @@ final class CachedFileCheck {
         this.listener = listener;
     }
 
-    void run(FileWalk walk) throws IOException {
-        for (LocalFile file = walk.next(); file != null; file = walk.next()) {
-            UUID key = cache.key(file);
-            DagRoot root = key == null ? null : cache.get(key);
-            if (key != null && root != null) {
-                pending.push(new Wanted(root.cid(), new CachedFile(key, file.bytes())));
-            }
-            while (pending.size() >= BlockLookup.MAX_BLOCKS) {
-                checkBatch();
-            }
-        }
+    OmittedFolders run(FileWalk walk, AddParams params) throws IOException {
+        new KnownTree(cache, params, entry -> {
+                    push(entry);
+                    while (pending.size() >= BlockLookup.MAX_BLOCKS) {
+                        checkBatch();
+                    }
+                })
+                .read(walk);
         while (!pending.isEmpty()) {
             checkBatch();
+        }
+        return complete;
+    }
+
+    private void push(KnownEntry entry) {
+        if (entry.kind() == Kind.FILE || !entry.children().isEmpty()) {
+            pending.push(new Wanted(entry.root().cid(), new Candidate(entry)));
         }
     }
 
@@ -82,15 +88,28 @@ final class CachedFileCheck {
         List<Wanted> answered =
                 Stream.generate(pending::pop).limit(results.size()).toList();
         for (int i = 0; i < results.size(); i++) {
-            CachedFile file = answered.get(i).file;
-            if (!results.get(i).present()) {
-                file.isIncomplete = true;
-                cache.remove(file.key);
-            } else if (!file.isIncomplete) {
-                results.get(i).links().forEach(link -> pending.push(new Wanted(link, file)));
-                file.openBlocks += results.get(i).links().size() - 1;
-                listener.skipped(file.openBlocks == 0 ? file.bytes : 0);
+            KnownEntry entry = answered.get(i).of.entry;
+            UUID key = entry.key();
+            if (key != null) {
+                checkBlockOfFile(answered.get(i).of, key, results.get(i));
+            } else if (results.get(i).complete()) {
+                complete.add(entry);
+                listener.skipped(entry.bytes());
+            } else {
+                entry.children().forEach(this::push);
             }
+        }
+    }
+
+    private void checkBlockOfFile(Candidate file, UUID key, FoundBlocks.Result result) {
+        if (!result.present()) {
+            file.isIncomplete = true;
+            cache.remove(key);
+        } else if (!file.isIncomplete) {
+            List<Cid> unchecked = result.complete() ? List.of() : result.links();
+            unchecked.forEach(link -> pending.push(new Wanted(link, file)));
+            file.openBlocks += unchecked.size() - 1;
+            listener.skipped(file.openBlocks == 0 ? file.entry.bytes() : 0);
         }
     }
 }

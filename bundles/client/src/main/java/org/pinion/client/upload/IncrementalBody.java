@@ -62,6 +62,7 @@ final class IncrementalBody extends MultipartBody {
 
     private final Set<Cid> leaves = new LinkedHashSet<>();
     private long batchBytes;
+    private OmittedFolders omitted = new OmittedFolders();
 
     private interface Write {
         void to(ChunkedOutput out, Set<Cid> present) throws IOException;
@@ -83,19 +84,37 @@ final class IncrementalBody extends MultipartBody {
         this.listener = listener;
     }
 
+    /** Sends a reference for each of these folders. */
+    IncrementalBody without(OmittedFolders folders) {
+        omitted = folders;
+        return this;
+    }
+
     @Override
     void writeParts(ChunkedOutput out) throws IOException {
         ImportOptions options = UploadParams.importOptions(params);
         try {
+            String omittedPrefix = null;
             for (LocalFile file = walk.next(); file != null; file = walk.next()) {
+                if (omittedPrefix != null && file.path().startsWith(omittedPrefix)) {
+                    continue;
+                }
+                DagRoot folder = omitted.referenceFor(file);
                 Entry entry = new Entry(
-                        file.path(), file.kind(), InputStream.nullInputStream(), Optional.empty(), file.attributes());
+                        file.path(),
+                        folder == null ? file.kind() : Kind.FILE,
+                        InputStream.nullInputStream(),
+                        Optional.empty(),
+                        file.attributes());
                 String target = file.linkTarget();
                 queue(out, (to, present) -> {
                     beginPart(entry, to);
                     to.text(target);
                 });
-                if (file.kind() == Kind.FILE) {
+                if (folder != null) {
+                    omittedPrefix = file.path() + "/";
+                    refer(folder, out);
+                } else if (file.kind() == Kind.FILE) {
                     add(file, options, out);
                 }
             }
@@ -107,11 +126,15 @@ final class IncrementalBody extends MultipartBody {
         }
     }
 
+    private void refer(DagRoot known, ChunkedOutput out) {
+        queue(out, (to, present) -> write(UploadRecord.reference(known.cid(), known.cumulativeBytes()), to));
+    }
+
     private void add(LocalFile file, ImportOptions options, ChunkedOutput out) throws IOException {
         UUID key = cache.key(file);
         DagRoot known = key == null ? null : cache.get(key);
         if (known != null) {
-            queue(out, (to, present) -> write(UploadRecord.reference(known.cid(), known.cumulativeBytes()), to));
+            refer(known, out);
             return;
         }
         // The peer keeps the same list, so it changes only when a record is written.

@@ -57,6 +57,8 @@ public final class UploadPlan implements AutoCloseable {
     /** The keys of the streamed files whose CIDs the peer has yet to report, by path. */
     private final Map<String, UUID> unconfirmed = new ConcurrentHashMap<>();
 
+    private OmittedFolders omitted = new OmittedFolders();
+
     private UploadPlan(FileTree files, AddParams params, List<Cid> sample, HashCache cache) {
         this.files = files;
         this.params = params;
@@ -150,10 +152,15 @@ public final class UploadPlan implements AutoCloseable {
     public StreamedBody incremental(
             Function<List<Cid>, FoundBlocks> lookUp, int repeatableLeaves, UploadListener listener) throws IOException {
         unconfirmed.clear();
-        if (!cache.isEmpty()) {
-            new CachedFileCheck(cache, lookUp, listener).run(files.walk());
-        }
-        return new IncrementalBody(files.walk(), params, cache, lookUp, repeatableLeaves, listener);
+        omitted = cache.isEmpty()
+                ? new OmittedFolders()
+                : new CachedFileCheck(cache, lookUp, listener).run(files.walk(), params);
+        return new IncrementalBody(files.walk(), params, cache, lookUp, repeatableLeaves, listener).without(omitted);
+    }
+
+    /** Adds the lines of the entries that the last {@link #incremental} body leaves out to the peer's output. */
+    public AddOutput withOmittedLines(AddOutput output) {
+        return omitted.restoringLines(output);
     }
 
     /** Takes a line of the peer's output. That of a published name has no size, and is not about a path. */

@@ -41,8 +41,10 @@ public final class Salvage {
 
     private static final byte[] OWN_END = "store0".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] INDEX_VERSION = "state/indexes".getBytes(StandardCharsets.US_ASCII);
-    /** The row of {@code NODE} without which the embedded node rebuilds the index of its pins. */
+    /** The range of the rows of {@code NODE} without which the embedded node rebuilds the index of its pins. */
     private static final byte[] NODE_INDEX_STATE = {'m'};
+
+    private static final byte[] AFTER_NODE_INDEX_STATE = {'m', 1};
 
     private static final int BATCH_BYTES = 1 << 20;
 
@@ -100,7 +102,9 @@ public final class Salvage {
             }
         }
         if (incomplete.contains(Space.NODE)) {
-            target.write(new WriteBatch().delete(Space.NODE, NODE_INDEX_STATE), Durability.UNLOGGED);
+            target.write(
+                    new WriteBatch().deleteRange(Space.NODE, NODE_INDEX_STATE, AFTER_NODE_INDEX_STATE),
+                    Durability.UNLOGGED);
         }
         if (ownRowsIncomplete) {
             losses.add("the store's own rows, such as the index of packed blocks, are incomplete");

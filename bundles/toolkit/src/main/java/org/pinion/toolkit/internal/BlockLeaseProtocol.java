@@ -64,11 +64,13 @@ public final class BlockLeaseProtocol {
      * The request of {@link #RETAIN}.
      *
      * @param verify whether the node reads its copies of leaves instead of answering from its index
+     * @param subtrees whether the node may report and protect a complete subtree as a whole
      */
     public record Retain(
             Terms lease,
             List<Cid> blocks,
-            @DocumentField(optional = true) boolean verify) {}
+            @DocumentField(optional = true) boolean verify,
+            @DocumentField(optional = true) boolean subtrees) {}
 
     /**
      * The results for the first blocks of the request, at least for one.
@@ -81,13 +83,16 @@ public final class BlockLeaseProtocol {
      * A block of the node.
      *
      * @param bytes its size; negative if it is absent, damaged or cannot be protected
-     * @param data only if it may have links
+     * @param data only if it may have links, and is not reported as a subtree
+     * @param subtreeBytes its cumulative size if all blocks below it are stored and protected too; otherwise 0
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Stored(
-            int bytes, @DocumentField(optional = true) byte @Nullable [] data) {
+            int bytes,
+            @DocumentField(optional = true) byte @Nullable [] data,
+            @DocumentField(optional = true) long subtreeBytes) {
         /** A block that has to be sent. */
-        public static final Stored ABSENT = new Stored(-1, null);
+        public static final Stored ABSENT = new Stored(-1, null, 0);
     }
 
     /** With roots, the node makes the blocks durable and keeps them for the pins of these roots; it fails unless it has that instance. */

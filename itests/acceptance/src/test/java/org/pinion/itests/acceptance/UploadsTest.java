@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +36,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.CuttingProxy;
+import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
@@ -128,6 +133,45 @@ class UploadsTest {
                     .isEqualTo(streamed);
             assertThat(link.takeSentBytes()).as(command).isLessThan(MEGABYTE / 4);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-w --cid-version 1 --inline --preserve-mode --preserve-mtime"})
+    void anUnchangedFolderTravelsAsOneReferenceAndOutlivesItsOldVersion(String options) throws Exception {
+        Path tree = write("tree/big", 4 * MEGABYTE).getParent();
+        for (int i = 0; i < 600; i++) {
+            write(
+                    "tree/"
+                            + List.of("a", "a/deep", "b/x", "b.c", "b/z", "\u65e5")
+                                    .get(i % 6) + "/" + i,
+                    1 + i % 99);
+        }
+        Files.createDirectory(tree.resolve("a/empty"));
+        Files.createSymbolicLink(tree.resolve("a/link"), Path.of("0"));
+        Instant cacheable = Instant.now().plusSeconds(2);
+        Await.until(
+                "the files are old enough for the hash cache",
+                Duration.ofSeconds(10),
+                () -> Instant.now().isAfter(cacheable) ? "" : "not yet",
+                () -> "");
+        String command = "add -r --rmin 3 --rmax 3 " + options;
+        String old = ctl(command + " -Q --wait", tree).expectSuccess().strip();
+        write("tree/b/y/new", 100);
+        link.takeSentBytes();
+
+        String lines = ctl(command, tree).expectSuccess();
+
+        assertThat(link.takeSentBytes()).as("less than the CIDs of the files").isLessThan(600 * 34);
+        String root = lines.strip()
+                .lines()
+                .reduce((first, last) -> last)
+                .orElseThrow()
+                .split(" ", -1)[1];
+        ctl("pin rm --wait", old).expectSuccess();
+        ctl("ipfs", "gc").expectSuccess();
+        ctl("get -o back", root + (options.isEmpty() ? "" : "/tree")).expectSuccess();
+        assertThat(DiskFaults.fingerprint(folder.resolve("back"))).isEqualTo(DiskFaults.fingerprint(tree));
+        assertThat(lines).isEqualTo(ctl(command + " --rehash", tree).expectSuccess());
     }
 
     @Test

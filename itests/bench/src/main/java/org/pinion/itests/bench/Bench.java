@@ -61,6 +61,7 @@ public final class Bench {
             "relay",
             "tunnel",
             "upload",
+            "versions",
             "proxy",
             "kubo",
             "add",
@@ -149,6 +150,7 @@ public final class Bench {
             case "healing" -> new HealingBench(folder.resolve("healing"), table).run();
             case "gc" -> new GcBench(folder.resolve("gc"), table).run();
             case "upload" -> new UploadBench(folder.resolve("upload"), table).run();
+            case "versions" -> new UploadBench(folder.resolve("versions"), table).runVersions();
             case "tunnel" -> new TunnelBench(folder.resolve("tunnel"), table).run();
             case "relay" -> new RelayBench(folder.resolve("relay"), table).run();
             case "proxy" -> new ProxyBench(folder.resolve("proxy"), table).run();

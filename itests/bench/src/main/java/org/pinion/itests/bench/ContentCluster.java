@@ -306,7 +306,16 @@ final class ContentCluster implements AutoCloseable {
         return pids.stream().map(Supplier::get).map(ProcessUse::cpuSeconds).toList();
     }
 
-    private String logs() {
+    /** What all daemons have used so far. */
+    Cost daemonCost() throws IOException {
+        Cost all = Cost.NONE;
+        for (Supplier<Long> pid : pids) {
+            all = all.plus(Cost.ofProcess(pid.get()));
+        }
+        return all;
+    }
+
+    String logs() {
         return logs.stream().map(Supplier::get).collect(Collectors.joining("\n"));
     }
 

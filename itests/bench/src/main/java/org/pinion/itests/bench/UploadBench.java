@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.ToDoubleFunction;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.CuttingProxy;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.Program;
@@ -30,7 +32,8 @@ import org.pinion.itests.testkit.Program;
 /** Adds a folder to three peers again with one file changed, beside the reference and rsync, and resumes an upload that was cut. */
 final class UploadBench {
     private static final int FILES = Integer.getInteger("upload.files", 10_000);
-    private static final int FILE_BYTES = 200_000;
+    private static final int FILE_BYTES = Integer.getInteger("upload.file.bytes", 200_000);
+    private static final int VERSIONS = Integer.getInteger("upload.versions", 30);
     private static final double TOTAL_BYTES = (double) FILES * FILE_BYTES;
     private static final int ROUNDS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(30);
@@ -81,6 +84,58 @@ final class UploadBench {
                 changes("the reference", command, 1);
             }
         }
+    }
+
+    /** Keeps versions that each differ from the last in one file, and scrubs them. */
+    void runVersions() throws Exception {
+        for (int i = 0; i < FILES; i++) {
+            write(i);
+        }
+        try (ContentCluster cluster = new ContentCluster(folder.resolve("pinion"))) {
+            cluster.startPinion(MACHINES);
+            String command = add(Program.distribution().resolve("bin/ipfs-cluster-ctl"), cluster);
+            shell(command);
+            String root = shell(command);
+            List<Double> seconds = new ArrayList<>();
+            List<Cost> costs = new ArrayList<>();
+            cluster.awaitQuiet();
+            for (int version = 1; version < VERSIONS; version++) {
+                write(random.nextInt(FILES));
+                Cost before = cluster.daemonCost();
+                long began = System.nanoTime();
+                root = shell(command);
+                seconds.add((System.nanoTime() - began) / 1e9);
+                costs.add(cluster.daemonCost().since(before));
+            }
+            table.row("a new version, the median", "s", Bench.median(seconds));
+            table.row("    the peers' CPU time", "s", median(costs, Cost::cpuSeconds));
+            table.row("    the peers read", "MB", median(costs, Cost::readBytes) / 1e6);
+            table.row("    the peers wrote", "MB", median(costs, Cost::writtenBytes) / 1e6);
+            for (String url : cluster.gatewayUrls(root)) {
+                Download.compare(url + "/0/0", tree.resolve("0/0"));
+            }
+            scrub(cluster, command.substring(0, command.lastIndexOf(" add ")));
+        }
+    }
+
+    private void scrub(ContentCluster cluster, String ctl) throws IOException {
+        shell(ctl + " config set maintenance.scrub.bytes_per_second 10000000000");
+        cluster.awaitQuiet();
+        Cost before = cluster.daemonCost();
+        shell(ctl + " scrub start");
+        Await.until(
+                "the scrubs have finished",
+                LIMIT,
+                () -> cluster.logs().split("scrub finished", -1).length > MACHINES.size() ? "" : "not all",
+                cluster::logs);
+        table.row(
+                "a scrub of " + VERSIONS + " versions reads, of the folder's size",
+                "times",
+                cluster.daemonCost().since(before).readBytes() / TOTAL_BYTES / MACHINES.size());
+    }
+
+    private static double median(List<Cost> costs, ToDoubleFunction<Cost> figure) {
+        return Bench.median(costs.stream().map(figure::applyAsDouble).toList());
     }
 
     private static String add(Path ctl, ContentCluster cluster) {

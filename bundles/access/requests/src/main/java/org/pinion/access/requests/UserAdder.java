@@ -34,13 +34,13 @@ import org.pinion.spi.access.Role;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
-import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.MergingAdder;
 import org.pinion.spi.adder.ReplacingAdder;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.QuotaAwareTarget;
 
 /** Adds content for one user: its bytes count against the quota as they arrive, and each root becomes a request. */
 final class UserAdder implements Adder, MergingAdder, ReplacingAdder {
@@ -109,7 +109,7 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder {
         }
     }
 
-    private final class Upload implements AddTarget {
+    private final class Upload implements QuotaAwareTarget {
         private final @Nullable PinMerge merge;
         private final Consumer<PinMerger.Result> pinned;
         private final List<Pin> parts = new ArrayList<>();
@@ -121,6 +121,11 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder {
         Upload(@Nullable PinMerge merge, Consumer<PinMerger.Result> pinned) {
             this.merge = merge;
             this.pinned = pinned;
+        }
+
+        @Override
+        public boolean hasQuota() {
+            return quotas.of(caller.user()).bytes() != Quota.UNLIMITED;
         }
 
         @Override

@@ -118,7 +118,10 @@ final class AddRoutes {
                                     "At most " + BlockLookup.MAX_BLOCKS + " CIDs; an empty list ends the protection"))
             .optionalField(
                     "verify",
-                    BOOLEAN.describedAs("Whether the peers read their copies instead of answering from their indexes"));
+                    BOOLEAN.describedAs("Whether the peers read their copies instead of answering from their indexes"))
+            .optionalField(
+                    "subtrees",
+                    BOOLEAN.describedAs("Whether a block may be reported as complete, with all blocks below it"));
 
     private final CallerPart<Adder> adder;
     private final CallerPart<MergingAdder> mergingAdder;

@@ -57,7 +57,8 @@ final class BlockLeaseService implements AutoCloseable {
                 LeaseRelease.QUERY, (caller, request) -> release.run(repos.get().blocks(), request));
         queries.answer(BlockLeaseProtocol.RETAIN, this::retain);
         queries.answer(BlockLeaseProtocol.END, (caller, request) -> {
-            repos.get().blocks().leases().end(request);
+            NodeRepo repo = repos.get();
+            repo.blocks().leases().end(request, repo.health().subtrees());
             return Query.EMPTY;
         });
     }
@@ -65,7 +66,16 @@ final class BlockLeaseService implements AutoCloseable {
     private Retained retain(PeerId caller, Retain request) {
         boolean allowed = members.get().snapshot().of(caller).mayHoldContent();
         Denylist denylist = guards.denylist();
-        return repos.get().blocks().leases().retain(request, cid -> !allowed || denylist.blocks(cid));
+        // A denylist has to see every block.
+        Retain permitted =
+                denylist.isEmpty() ? request : new Retain(request.lease(), request.blocks(), request.verify(), false);
+        NodeRepo repo = repos.get();
+        return repo.blocks()
+                .leases()
+                .retain(
+                        permitted,
+                        cid -> !allowed || denylist.blocks(cid),
+                        repo.health().subtrees());
     }
 
     private Next expire(JobRun run) {

@@ -82,6 +82,10 @@ class GcModelTest {
             if (Arrays.equals(from, NodeRows.from(NodeRows.PIN))) {
                 pinScans.incrementAndGet();
             }
+            if (from.length > 1 && from[0] == NodeRows.INDEX && from[1] == 'i') {
+                // The parents of a subtree are looked up under the lock that every change needs.
+                return super.scan(space, from, to);
+            }
             disturb();
             Cursor<Row> rows = super.scan(space, from, to);
             disturb();
@@ -92,13 +96,18 @@ class GcModelTest {
     private TestNode source;
     private TestNode node;
     private boolean disturbs;
+    private boolean sawSubtrees;
 
     private void start(long seed) {
+        start(seed, 3);
+    }
+
+    private void start(long seed, int maxLinks) {
         random = new Random(seed);
         for (int i = 0; i < BLOCKS; i++) {
             Set<Block> dag = new LinkedHashSet<>();
             List<Object> content = new ArrayList<>(List.of("block " + i));
-            for (int link = i < BLOCKS / 2 ? 0 : 1 + random.nextInt(3); link > 0; link--) {
+            for (int link = i < BLOCKS / 2 ? 0 : 1 + random.nextInt(maxLinks); link > 0; link--) {
                 Cid child = all.get(random.nextInt(i)).cid();
                 content.add(child);
                 dag.addAll(dags.get(child));
@@ -119,6 +128,8 @@ class GcModelTest {
     private void open() {
         node = new TestNode(network, folder.resolve("a"), Map.of(), store);
         node.ipfs.connect(source.ipfs.id().join().addresses()).join();
+        // The first call opens the repository, and a disturbance during that would wait for itself.
+        node.ipfs.contains(all.get(0).cid());
     }
 
     @AfterEach
@@ -132,7 +143,27 @@ class GcModelTest {
     @Tag("slow")
     void exactlyTheUnreachableBlocksAreRemoved(long seed) {
         start(seed);
-        for (int step = 0; step < STEPS; step++) {
+        run(STEPS);
+    }
+
+    @Test
+    void noBlockOfASharedSubtreeIsRemovedWhileAPinNeedsIt() {
+        start(7, 12);
+        run(STEPS / 4);
+        assertThat(sawSubtrees).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {8, 9, 10, 11})
+    @Tag("slow")
+    void exactlyTheUnreachableBlocksOfSharedSubtreesAreRemoved(long seed) {
+        start(seed, (int) seed);
+        run(STEPS);
+        assertThat(sawSubtrees).isTrue();
+    }
+
+    private void run(int steps) {
+        for (int step = 0; step < steps; step++) {
             switch (random.nextInt(16)) {
                 case 0, 1 -> {
                     node.collect();
@@ -146,6 +177,9 @@ class GcModelTest {
                 default -> change();
             }
             assertThat(stored()).as("step %d", step).containsAll(live());
+            sawSubtrees |= !store.scan(Space.NODE, new byte[] {'m', 't'}, new byte[] {'m', 'u'})
+                    .take(1)
+                    .isEmpty();
         }
     }
 

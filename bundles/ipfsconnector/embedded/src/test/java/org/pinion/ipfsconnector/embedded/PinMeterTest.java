@@ -25,8 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
@@ -37,6 +41,9 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.Space;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.toolkit.guard.Guard;
 
@@ -204,6 +211,54 @@ class PinMeterTest {
             small.ipfs.unpin(fits.cid()).join();
             small.ipfs.pin(beyond).join();
             assertThat(small.hasAll(more)).as("garbage gives way").isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void aNewVersionHasItsExactSizeWithoutReadingTheSubtreesThatItShares(int extraLevels) {
+        List<Block> all = new ArrayList<>();
+        Function<Object, Cid> block = value -> {
+            byte[] data = DagCbor.encode(value);
+            all.add(new Block(Cid.v1(Cid.DAG_CBOR, Multihash.sha256(data)), data));
+            return all.get(all.size() - 1).cid();
+        };
+        List<Cid> files =
+                IntStream.range(0, 60).mapToObj(i -> block.apply("file " + i)).toList();
+        List<Cid> overlapping = List.of(block.apply(files.subList(0, 40)), block.apply(files.subList(20, 60)));
+        Cid first = block.apply(overlapping);
+        Cid changed = files.get(0);
+        for (int level = 0; level < extraLevels; level++) {
+            changed = block.apply(List.of(changed));
+        }
+        Cid second = block.apply(List.of(overlapping, changed));
+        Set<Multihash> read = ConcurrentHashMap.newKeySet();
+        Datastore store = new ForwardingDatastore(new MemoryStore()) {
+            @Override
+            public byte[] get(Space space, byte[] key) {
+                if (space == Space.BLOCKS) {
+                    read.add(Multihash.ofBytes(key));
+                }
+                return super.get(space, key);
+            }
+        };
+        try (TestNode node = new TestNode(network, folder, Map.of(), store)) {
+            node.services.put(SizeRecorder.class, recorder);
+            try (var keep = node.ipfs.keep()) {
+                node.ipfs.put(all, keep);
+                node.pin(first);
+                read.clear();
+                node.pin(second);
+            }
+            all.removeIf(one -> one.cid().equals(first));
+
+            assertThat(read)
+                    .doesNotContain(
+                            overlapping.get(1).multihash(), files.get(30).multihash());
+            assertThat(recorder.sizes).containsEntry(second, bytes(all));
+            node.ipfs.unpin(first).join();
+            assertThat(node.collect()).hasSize(1);
+            assertThat(node.findPin(files.get(30))).contains(second);
         }
     }
 }

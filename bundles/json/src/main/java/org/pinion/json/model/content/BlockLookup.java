@@ -27,17 +27,20 @@ import org.pinion.json.document.DocumentField;
  * @param peers the peers to ask; empty for all
  * @param blocks an empty list ends the protection
  * @param verify whether the peers read their copies, which finds unknown damage, instead of answering from their indexes; null for false
+ * @param subtrees whether a block may be reported as complete, with all blocks below it, instead of with its links; null for false
  */
 public record BlockLookup(
         String upload,
         List<PeerId> peers,
         List<Cid> blocks,
-        @DocumentField(optional = true) @Nullable Boolean verify) implements Document {
+        @DocumentField(optional = true) @Nullable Boolean verify,
+        @DocumentField(optional = true) @Nullable Boolean subtrees)
+        implements Document {
     /** The most blocks of one lookup. */
     public static final int MAX_BLOCKS = 512;
 
     /** A lookup that the peers answer from their indexes. */
     public BlockLookup(String upload, List<PeerId> peers, List<Cid> blocks) {
-        this(upload, peers, blocks, null);
+        this(upload, peers, blocks, null, null);
     }
 }

@@ -37,7 +37,19 @@ public record FoundBlocks(
         this(blocks, peers, 0);
     }
     /** Whether a peer has a copy of a block that is not known to be damaged, and the block's links if so. */
-    public record Result(boolean present, List<Cid> links) {}
+    public record Result(
+            boolean present,
+            List<Cid> links,
+
+            @DocumentField(
+                    value = "Whether a peer has and protects all blocks below it; its links may then be omitted",
+                    optional = true)
+            boolean complete) {
+        /** A result that says nothing about the blocks below. */
+        public Result(boolean present, List<Cid> links) {
+            this(present, links, false);
+        }
+    }
 
     /** How many of the blocks a peer has. */
     public record Holder(PeerId peer, int blocks) {}

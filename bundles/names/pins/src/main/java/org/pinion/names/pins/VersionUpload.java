@@ -26,14 +26,14 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
-import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.internal.QuotaAwareTarget;
 import org.pinion.toolkit.internal.VersionedAdder;
 
 /** One add whose root becomes the new version of a name instead of a pin of its caller. For one thread; blocks. */
-final class VersionUpload implements AddTarget {
+final class VersionUpload implements QuotaAwareTarget {
     private final PinNamesModule module;
     private final Caller caller;
     private final AddParams params;
@@ -97,6 +97,11 @@ final class VersionUpload implements AddTarget {
             content.unread(first);
         }
         return new AddSource.Entry(entry.path(), entry.kind(), content, entry.absolutePath(), entry.attributes());
+    }
+
+    @Override
+    public boolean hasQuota() {
+        return budget != null;
     }
 
     @Override

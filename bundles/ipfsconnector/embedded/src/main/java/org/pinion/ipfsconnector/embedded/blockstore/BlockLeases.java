@@ -66,10 +66,12 @@ public final class BlockLeases {
         final String owner;
         final HeldBlocks held;
         final long deadlineNanos;
+        final long damageFindings;
         long bytes;
         long usedNanos;
 
-        Lease(String owner, HeldBlocks held, long nowNanos) {
+        Lease(String owner, HeldBlocks held, long nowNanos, long damageFindings) {
+            this.damageFindings = damageFindings;
             this.owner = owner;
             this.held = held;
             deadlineNanos = nowNanos + (owner.isEmpty() ? BlockLeaseProtocol.MAX_ADD_AGE : MAX_LOOKUP_AGE).toNanos();
@@ -90,14 +92,14 @@ public final class BlockLeases {
     }
 
     /** Looks up as many of the blocks as fit into one response. */
-    public Retained retain(Retain request, Predicate<Cid> isBlocked) {
+    public Retained retain(Retain request, Predicate<Cid> isBlocked, CompleteSubtrees subtrees) {
         Terms terms = request.lease();
         long began = nanoTime.getAsLong();
         List<Stored> results = new ArrayList<>();
         long dataBytes = 0;
         long instance = renew(terms);
         for (Cid cid : request.blocks()) {
-            Stored stored = isBlocked.test(cid) ? Stored.ABSENT : find(terms, cid, request.verify());
+            Stored stored = isBlocked.test(cid) ? Stored.ABSENT : find(request, cid, subtrees);
             instance = instance == 0 ? renew(terms) : instance;
             // Without an instance, the add would not notice that the lease was ended just now.
             results.add(instance == 0 && !terms.id().isEmpty() ? Stored.ABSENT : stored);
@@ -109,18 +111,41 @@ public final class BlockLeases {
         return new Retained(instance, results);
     }
 
-    private Stored find(Terms terms, Cid cid, boolean verify) {
+    /** A lease with a limit has to count each block that it protects. */
+    private static boolean isUnlimited(Terms terms) {
+        return terms.maxBytes() == Long.MAX_VALUE;
+    }
+
+    private Stored find(Retain request, Cid cid, CompleteSubtrees subtrees) {
+        Terms terms = request.lease();
         Entry entry = store.entry(cid.multihash());
         if (entry == null || (entry.mayLink(cid) && entry.bytes() > MAX_NODE_BYTES)) {
             return Stored.ABSENT;
         }
-        boolean needsRead = verify || entry.mayLink(cid);
+        boolean takesSubtrees =
+                request.subtrees() && !request.verify() && !terms.id().isEmpty() && isUnlimited(terms);
+        if (takesSubtrees && entry.mayLink(cid) && hold(terms, cid, entry.bytes())) {
+            long subtreeBytes = subtrees.declaredBytesIfComplete(cid);
+            if (subtreeBytes > 0 && store.entry(cid.multihash()) != null) {
+                countSubtree(terms, subtreeBytes - entry.bytes());
+                return new Stored(entry.bytes(), null, subtreeBytes);
+            }
+        }
+        boolean needsRead = request.verify() || entry.mayLink(cid);
         byte[] data = needsRead ? store.get(cid) : null;
         boolean isHeld = (data != null || !needsRead) && (terms.id().isEmpty() || hold(terms, cid, entry.bytes()));
         // A garbage collection may have removed it before the hold began.
         return isHeld && store.entry(cid.multihash()) != null
-                ? new Stored(entry.bytes(), entry.mayLink(cid) ? data : null)
+                ? new Stored(entry.bytes(), entry.mayLink(cid) ? data : null, 0)
                 : Stored.ABSENT;
+    }
+
+    private synchronized void countSubtree(Terms terms, long declaredBytes) {
+        Lease lease = leases.get(key(terms));
+        if (lease != null) {
+            // A node can declare any size, and repeated blocks count each time.
+            lease.bytes += Math.max(0, Math.min(declaredBytes, store.bytes() - lease.bytes));
+        }
     }
 
     private synchronized boolean hold(Terms terms, Cid cid, int bytes) {
@@ -129,7 +154,14 @@ public final class BlockLeases {
             if (leases.size() >= MAX_LEASES) {
                 return false;
             }
-            lease = new Lease(terms.owner(), store.holds().open(), nanoTime.getAsLong());
+            lease = new Lease(
+                    terms.owner(),
+                    store.holds().open(),
+                    nanoTime.getAsLong(),
+                    store.damage().findings());
+            if (!isUnlimited(terms)) {
+                lease.held.exceptSubtrees();
+            }
             leases.put(key(terms), lease);
         }
         lease.usedNanos = nanoTime.getAsLong();
@@ -174,7 +206,7 @@ public final class BlockLeases {
     }
 
     /** Ends a lease, and passes its blocks on to the pins that the request announces. */
-    public void end(End request) {
+    public void end(End request, CompleteSubtrees subtrees) {
         Lease lease = remove(request.lease());
         try {
             if (request.roots().isEmpty()) {
@@ -190,11 +222,24 @@ public final class BlockLeases {
             store.syncUnlogged(lease.held);
             store.datastore().syncLogged(Duration.ZERO);
             BlockWriter.requireAvailable(lease.held, store);
+            if (lease.damageFindings != store.damage().findings()) {
+                requireComplete(lease.held, subtrees);
+            }
         } finally {
             if (lease != null) {
                 lease.held.close();
             }
         }
+    }
+
+    private void requireComplete(HeldBlocks held, CompleteSubtrees subtrees) {
+        held.forEach(
+                store.datastore(),
+                some -> some.stream().filter(subtrees::isIncomplete).findAny().ifPresent(root -> {
+                    throw new ClusterException(
+                            ErrorCode.STORAGE,
+                            "a block below " + root + " was found damaged during the add; add the content again");
+                }));
     }
 
     /** Ends the leases that are too old or have been idle for too long, and returns whether others remain. */

@@ -44,7 +44,7 @@ final class BlockRemover {
         DamageRegistry damage = store.damage();
         lock.lock();
         try {
-            if (!store.isClosed() && store.holds().isEmpty() && damage.hasBlock(hash) && damage.affectsNoPin()) {
+            if (!store.isClosed() && !store.holds().hasOpen() && damage.hasBlock(hash) && damage.affectsNoPin()) {
                 Entry entry = reader.entry(hash);
                 WriteBatch batch = delete(new WriteBatch(), hash).delete(Space.NODE, NodeRows.unsynced(hash));
                 totals.write(batch, entry == null ? 0 : -entry.bytes(), entry == null ? 0 : -1);

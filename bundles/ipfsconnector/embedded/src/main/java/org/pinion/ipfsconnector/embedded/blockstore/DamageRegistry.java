@@ -45,6 +45,7 @@ public final class DamageRegistry {
     private final Listener listener;
     private final AtomicLong epoch = new AtomicLong(1);
     private final AtomicLong generation = new AtomicLong(1);
+    private final AtomicLong pinFindings = new AtomicLong();
     private volatile long auditedGeneration;
     private volatile boolean recordUnreadable;
     private volatile boolean foundCorruption;
@@ -94,6 +95,11 @@ public final class DamageRegistry {
     /** Changes whenever a walk that began earlier may have passed a block that is now known to be damaged. */
     public long epoch() {
         return epoch.get() + disks.revision();
+    }
+
+    /** Changes with the {@link #epoch}, and also when a walk finds that a pin lacks a block. */
+    public long findings() {
+        return epoch() + pinFindings.get();
     }
 
     /** Changes whenever an audit that began earlier may have missed a damaged pin. */
@@ -160,6 +166,7 @@ public final class DamageRegistry {
 
     public synchronized void addPin(Cid root, Cid block) {
         begin();
+        pinFindings.incrementAndGet();
         if (pins.add(NodeRows.damagedPin(root))) {
             log(pins, "pin " + root + " needs repair: its block " + block + " is corrupt or missing");
             listener.pinChanged(root);

@@ -16,6 +16,7 @@ package org.pinion.ipfsconnector.embedded.blockstore;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.multiformats.Cid;
@@ -94,9 +95,27 @@ public final class GcHolds {
         }
     }
 
-    /** Whether no add or pin is running. Called under the lock. */
-    boolean isEmpty() {
-        return openHolds.isEmpty();
+    /** Returns false if the root of a subtree is held. Otherwise it returns the result of a task, during which no hold changes. */
+    public boolean unlessSubtreeHeld(Cid root, BooleanSupplier task) {
+        lock.lock();
+        try {
+            return !closed
+                    && openHolds.stream()
+                            .noneMatch(held -> held.keepsSubtrees() && held.contains(root.toV1(), datastore))
+                    && task.getAsBoolean();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether an add or pin is running. */
+    public boolean hasOpen() {
+        lock.lock();
+        try {
+            return !openHolds.isEmpty();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Stops modifying rows, because a successor numbers its holds from zero again. */

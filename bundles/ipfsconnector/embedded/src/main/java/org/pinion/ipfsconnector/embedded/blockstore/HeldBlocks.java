@@ -46,6 +46,7 @@ public final class HeldBlocks implements Keep {
     private boolean mayLeaveGarbage;
     private volatile int highWaterPercent;
     private volatile boolean handedOver;
+    private volatile boolean keepsSubtrees = true;
 
     HeldBlocks(GcHolds holds, long id) {
         this.holds = holds;
@@ -146,6 +147,15 @@ public final class HeldBlocks implements Keep {
 
     int highWaterPercent() {
         return highWaterPercent;
+    }
+
+    /** Protects only the blocks themselves. Otherwise holding the root of a listed subtree protects all of it. */
+    void exceptSubtrees() {
+        keepsSubtrees = false;
+    }
+
+    boolean keepsSubtrees() {
+        return keepsSubtrees;
     }
 
     boolean isSpilled() {

@@ -93,7 +93,7 @@ public final class LiveBlockMarker {
             return unmarked;
         }
         if (ranges == null) {
-            ranges = health.index().ranges(store.count(), this::checkTime);
+            ranges = health.pinnedRanges(this::checkTime);
         }
         List<Cid> unpinned = health.index().withoutPin(unmarked, ranges);
         if (unpinned == null) {
@@ -123,7 +123,9 @@ public final class LiveBlockMarker {
                 filter.add(cid.multihash());
             };
             otherBlocks.accept(visitor.andThen(cid -> markedOthers = true));
+            markedOthers |= health.subtrees().deleteUnused(this::checkTime);
             if (!usesIndex) {
+                markSubtrees(visitor);
                 markPins(new PinScan(store, visitor).skippingRawBlocks().fetching(this::fetch));
             }
             isComplete = obstacle == null;
@@ -132,6 +134,15 @@ public final class LiveBlockMarker {
             if (!isComplete) {
                 store.holds().stopMarking(filter);
             }
+        }
+    }
+
+    /** The walk of the pins needs no list, but an add or pin that relies on one holds only its root. */
+    private void markSubtrees(Consumer<Cid> visitor) {
+        if (!health.subtrees().markAll(visitor)
+                && (store.holds().hasOpen() || store.pendingPins().expire())) {
+            obstacle =
+                    "a part of their index is unreadable, and a running add or pin may need them; try again when that has ended, and check this disk";
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
@@ -74,6 +75,7 @@ public final class PinWalk {
 
     private volatile @Nullable WalkMeter meter;
     private WalkSink sink = (blocks, write) -> write.run();
+    private Predicate<DagStep> skipsBelow = node -> false;
     private boolean limitsDepth;
     private long receivedBytes;
     private long receivedBlocks;
@@ -124,6 +126,11 @@ public final class PinWalk {
     /** Counts the blocks of this walk with a meter, which ends the walk if they exceed its limit. */
     void countWith(WalkMeter counter) {
         meter = counter;
+    }
+
+    /** Leaves out the blocks below the stored nodes that the predicate accepts. */
+    void skipBelow(Predicate<DagStep> complete) {
+        skipsBelow = complete;
     }
 
     void deliverTo(WalkSink target) {
@@ -237,7 +244,7 @@ public final class PinWalk {
             return false;
         }
         progress();
-        if (step.depth() != 0 && entry.mayLink(cid)) {
+        if (step.depth() != 0 && entry.mayLink(cid) && !skipsBelow.test(step)) {
             byte[] data = store.get(cid);
             if (data == null) {
                 return false;

@@ -157,7 +157,10 @@ public final class Pinner {
                         new PinAdmission.Attempt(
                                 new Root(cid, pin.maxDepth()), held, highWater, sizeLimit, limits.trash(), dag))) {
             long epoch = blocks.damage().epoch();
+            long findings = blocks.damage().findings();
+            SkippedSubtrees skipped = new SkippedSubtrees(blocks, health.subtrees(), held);
             PinWalk walk = newWalk(held, watch, result::isDone);
+            walk.skipBelow(skipped::skip);
             if (isNew) {
                 admission.checkEarlierRefusal();
                 walk.limitDepth();
@@ -167,14 +170,15 @@ public final class Pinner {
             WalkMeter meter = new WalkMeter(cid, sizeLimit);
             walk.countWith(meter);
             dag.fetchAll(walk);
+            skipped.countWith(meter);
             // a walk that was cancelled has counted only a part
             boolean complete = !result.isDone();
-            if (epoch != blocks.damage().epoch()) {
+            if (findings != blocks.damage().findings()) {
                 walkAgain(new Root(cid, dag.depth), result);
             }
             // a concurrent add may have stored some of the blocks without syncing them
             blocks.syncUnlogged(held);
-            if (!isNew || pins.put(cid, dag.depth, held, result::isDone)) {
+            if (!isNew || dag.putPin(held, skipped, findings)) {
                 admission.pinned();
                 pinned(new Root(cid, dag.depth), held, epoch);
                 if (sizes != null && complete) {
@@ -213,6 +217,19 @@ public final class Pinner {
                 depth = 2;
                 walk.run(pin.cid(), depth);
             }
+        }
+
+        /** Returns false if the pin was cancelled. */
+        boolean putPin(HeldBlocks held, SkippedSubtrees skipped, long findings) {
+            if (depth < 0
+                    && pin.cid().codec() != Cid.RAW
+                    && health.subtrees().putPin(pin.cid(), held, findings, result::isDone)) {
+                return true;
+            }
+            if (!result.isDone()) {
+                skipped.holdAll();
+            }
+            return pins.put(pin.cid(), depth, held, result::isDone);
         }
 
         /** A large shard has two levels of links, although its pin has depth 1, as in the reference. */

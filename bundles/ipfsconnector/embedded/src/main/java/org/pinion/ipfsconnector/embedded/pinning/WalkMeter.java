@@ -70,7 +70,11 @@ final class WalkMeter {
         }
     }
 
-    private void add(int length) {
+    boolean hasCountedInline(Cid cid) {
+        return inline.contains(cid);
+    }
+
+    void add(long length) {
         long total = bytes + length;
         bytes = total;
         limit.check(content, total);

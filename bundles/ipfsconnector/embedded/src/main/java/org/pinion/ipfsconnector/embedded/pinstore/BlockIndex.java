@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BoundedMap;
 import org.pinion.ipfsconnector.embedded.pinstore.NodeIndexRows.ListHead;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
@@ -46,6 +47,7 @@ import org.pinion.spi.flow.Cursor;
 public final class BlockIndex {
     private static final byte[] BUILT = {1};
     private static final byte[] BUILDING = {0};
+    private static final int MAX_REMEMBERED_SUBTREES = 4096;
 
     private final Datastore datastore;
     private final BlockLists lists;
@@ -72,7 +74,16 @@ public final class BlockIndex {
 
     private byte @Nullable [] readState() {
         try {
-            return datastore.get(Space.NODE, NodeIndexRows.STATE);
+            byte[] flat = datastore.get(Space.NODE, NodeIndexRows.FLAT_STATE);
+            if (flat == null) {
+                return datastore.get(Space.NODE, NodeIndexRows.STATE);
+            }
+            // With its own state row, 0.2.0 would trust lists that leave blocks to a subtree, and collect those blocks.
+            writeState(
+                    () -> new WriteBatch(Purpose.MAKING_ROOM).delete(Space.NODE, NodeIndexRows.FLAT_STATE),
+                    flat,
+                    false);
+            return flat;
         } catch (CorruptDataException corrupt) {
             return null;
         }
@@ -90,11 +101,17 @@ public final class BlockIndex {
     }
 
     private void reset(byte[] state) {
-        Supplier<WriteBatch> deletion = () -> new WriteBatch(Purpose.MAKING_ROOM)
-                .deleteRange(Space.NODE, NodeIndexRows.STATE, NodeRows.to(NodeRows.INDEX));
+        writeState(
+                () -> new WriteBatch(Purpose.MAKING_ROOM)
+                        .deleteRange(Space.NODE, NodeRows.from(NodeRows.INDEX), NodeRows.to(NodeRows.INDEX)),
+                state,
+                Arrays.equals(state, BUILT));
+    }
+
+    private void writeState(Supplier<WriteBatch> deletion, byte[] state, boolean hasNoPins) {
         try {
             WriteBatch batch = deletion.get().put(Space.NODE, NodeIndexRows.STATE, state);
-            datastore.write(Arrays.equals(state, BUILT) ? PinTally.stageEmpty(batch) : batch, Durability.LATER);
+            datastore.write(hasNoPins ? PinTally.stageEmpty(batch) : batch, Durability.LATER);
         } catch (ClusterException diskFull) {
             // The node must open so that it can free space. Without the row, the next start resets the index again.
             datastore.write(deletion.get(), Durability.LATER);
@@ -148,7 +165,7 @@ public final class BlockIndex {
     /** The pins whose blocks could not be listed, because links were unreadable. */
     Cursor<Cid> unlisted(Runnable onUnreadable) {
         return NodeIndexRows.scan(datastore, NodeIndexRows.UNLISTED, onUnreadable)
-                .map(row -> NodeIndexRows.cidOfUnlisted(row.key()));
+                .map(row -> NodeIndexRows.cidOf(row.key()));
     }
 
     private boolean hasUnlisted() {
@@ -162,7 +179,7 @@ public final class BlockIndex {
     }
 
     /**
-     * Those of the sorted blocks that no pin contains, other than one that is written meanwhile after a walk.
+     * Those of the sorted blocks that no pin or listed subtree contains, other than one that is written meanwhile after a walk.
      *
      * @return null if the index did not cover every pin throughout
      * @throws ClusterException {@code UNAVAILABLE} if rows are unreadable
@@ -177,12 +194,11 @@ public final class BlockIndex {
         Map<Root, Boolean> isRecorded = new HashMap<>();
         Set<Multihash> pinned = ranges.pinnedAmong(
                 rawBlocks,
-                root -> (settled && ranges.wasProbablyRecorded(root))
-                        || isRecorded.computeIfAbsent(
-                                root, one -> one.equals(recorded(one.cid(), new AtomicBoolean()))));
+                root -> (settled && (isSubtree(root) || ranges.wasProbablyRecorded(root)))
+                        || isRecorded.computeIfAbsent(root, one -> exists(one, new AtomicBoolean())));
         List<Cid> unpinned = rawBlocks.stream()
                 .filter(block -> !pinned.contains(block.multihash()))
-                .filter(block -> findPin(block, root -> true).isEmpty())
+                .filter(block -> findOwner(block, true, root -> true).isEmpty())
                 .toList();
         return isComplete() && coverageChanges.get() == before ? unpinned : null;
     }
@@ -192,20 +208,24 @@ public final class BlockIndex {
         return !lists.hasOrphans();
     }
 
-    /** Starts the scans for a sweep of about so many blocks. It reads all pin records; an exception from {@code check} ends that. */
-    public PinnedRanges ranges(long blocks, Runnable check) {
-        return new PinnedRanges(datastore, blocks, check);
-    }
-
     /** Whether the blocks of a pin can be named without reading them. */
     boolean hasList(Cid root) {
         return lists.head(root) != null;
     }
 
-    /** Visits the blocks below a pin's root without reading them, and returns whether that was certainly all of them. */
-    boolean forEachBlock(Cid root, Consumer<Cid> visitor) {
+    /**
+     * Visits the stored blocks below a pin's root without reading them, and returns whether the lists were readable. A subtree is left out if
+     * the visitor returns false for its root. A block is repeated only in a very large pin.
+     */
+    boolean forEachBlock(Cid root, Predicate<Cid> visitor) {
         ListHead head = lists.head(root);
-        return head != null && lists.forEachBlock(head, visitor);
+        VisitedNodes visited = new VisitedNodes();
+        return head != null
+                && lists.forEachNested(
+                        head,
+                        block -> !block.isInline()
+                                && visited.add(block.cid(), block.isSubtree() ? PinStore.ALL : 0)
+                                && visitor.test(block.cid()));
     }
 
     /**
@@ -215,14 +235,17 @@ public final class BlockIndex {
      * @throws ClusterException {@code UNAVAILABLE} if none was accepted and rows were unreadable
      */
     public Optional<Root> findPin(Cid block, Predicate<Root> filter) {
+        return findOwner(block, false, filter);
+    }
+
+    private Optional<Root> findOwner(Cid block, boolean offersSubtrees, Predicate<Root> filter) {
         AtomicBoolean unreadable = new AtomicBoolean();
-        // The rows of a large pin are written before its record and deleted after it.
-        List<Root> above = NodeIndexRows.scan(datastore, NodeIndexRows.members(block), () -> unreadable.set(true))
-                .map(row -> NodeIndexRows.decodeRoot(row.value()))
-                .filter(root -> root.equals(recorded(root.cid(), unreadable)) && filter.test(root))
-                .take(1);
-        if (!above.isEmpty()) {
-            return Optional.of(above.get(0));
+        // The rows of a long list are written before its head and deleted after it.
+        Predicate<Root> accepts =
+                root -> (offersSubtrees || !isSubtree(root)) && exists(root, unreadable) && filter.test(root);
+        Root above = findAbove(block, accepts, BoundedMap.newSet(MAX_REMEMBERED_SUBTREES), unreadable);
+        if (above != null) {
+            return Optional.of(above);
         }
         for (Cid cid : impliedRoots(block)) {
             Root root = recorded(cid, unreadable);
@@ -236,6 +259,62 @@ public final class BlockIndex {
                     "the IPFS node cannot read which pins contain " + block + "; check this disk");
         }
         return Optional.empty();
+    }
+
+    /** Follows the lists of a block upwards, through at most {@link SubtreeLister#MAX_LEVELS} subtrees. */
+    private @Nullable Root findAbove(Cid block, Predicate<Root> accepts, Set<Cid> passed, AtomicBoolean unreadable) {
+        try (Cursor<Root> owners = owners(block, unreadable)) {
+            for (Root owner = owners.next(); owner != null; owner = owners.next()) {
+                if (accepts.test(owner)) {
+                    return owner;
+                }
+                // A pin of limited depth may contain the root of a subtree without the rest.
+                Root above = isSubtree(owner) && passed.add(owner.cid())
+                        ? findAbove(owner.cid(), root -> root.depth() < 0 && accepts.test(root), passed, unreadable)
+                        : null;
+                if (above != null) {
+                    return above;
+                }
+            }
+        }
+        return null;
+    }
+
+    private Cursor<Root> owners(Cid block, AtomicBoolean unreadable) {
+        return NodeIndexRows.scan(datastore, NodeIndexRows.members(block), () -> unreadable.set(true))
+                .map(row -> NodeIndexRows.decodeRoot(row.value()));
+    }
+
+    /** Whether the list of a recursive pin or of a subtree has a block, or that is unknown. */
+    boolean mayHaveParent(Cid block) {
+        AtomicBoolean unreadable = new AtomicBoolean();
+        return !owners(block, unreadable)
+                        .filter(owner -> owner.depth() < 0 && exists(owner, unreadable))
+                        .take(1)
+                        .isEmpty()
+                || unreadable.get();
+    }
+
+    /** Whether a block is certainly below the root of a recursive pin. */
+    boolean isBelowPin(Cid block) {
+        AtomicBoolean ignored = new AtomicBoolean();
+        Predicate<Root> isPin = root -> root.depth() == PinStore.ALL && exists(root, ignored);
+        return findAbove(block, isPin, BoundedMap.newSet(MAX_REMEMBERED_SUBTREES), ignored) != null;
+    }
+
+    private static boolean isSubtree(Root owner) {
+        return owner.depth() == NodeIndexRows.SUBTREE_DEPTH;
+    }
+
+    private boolean exists(Root owner, AtomicBoolean unreadable) {
+        try {
+            return isSubtree(owner)
+                    ? datastore.contains(Space.NODE, NodeIndexRows.subtree(owner.cid()))
+                    : owner.equals(recorded(owner.cid(), unreadable));
+        } catch (CorruptDataException corrupt) {
+            unreadable.set(true);
+            return false;
+        }
     }
 
     /** Visits the pins that contain a block, each at least once. Returns false if there may be others. */

@@ -13,15 +13,20 @@
  */
 package org.pinion.ipfsconnector.embedded.pinstore;
 
+import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.pinstore.NodeIndexRows.ListHead;
+import org.pinion.ipfsconnector.embedded.pinstore.NodeIndexRows.SubtreeHead;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.multiformats.Cid;
@@ -34,8 +39,8 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 
 /**
- * Writes, reads and deletes the list of each pin's blocks, and with it the rows that lead from a block to the pin. The head of a list
- * is written and deleted in the batch of the pin record. Only a list of more than one page needs other writes. Thread-safe.
+ * Writes, reads and deletes the block lists of pins and subtrees, and with them the rows that lead from a block to its lists. The head of a
+ * pin's list is written and deleted in the batch of the pin record. Only a list of more than one page needs other writes. Thread-safe.
  */
 final class BlockLists {
     static final int PAGE_BLOCKS = 1024;
@@ -66,7 +71,7 @@ final class BlockLists {
         private final Purpose purpose;
         private final long id = ThreadLocalRandom.current().nextLong();
         /** Sorted, because the engines insert neighbouring keys faster. */
-        private final Set<Cid> tail = new TreeSet<>();
+        private final Set<ListedBlock> tail = new TreeSet<>(Comparator.comparing(ListedBlock::cid));
 
         private int pages;
 
@@ -82,7 +87,11 @@ final class BlockLists {
             if (block.multihash().code() == Multihash.IDENTITY || (isRoot && isImplied(block))) {
                 return;
             }
-            tail.add(block.toV1());
+            append(new ListedBlock(block.toV1(), -1, false));
+        }
+
+        private void append(ListedBlock block) {
+            tail.add(block);
             if (tail.size() == PAGE_BLOCKS) {
                 drafts.add(id);
                 WriteBatch batch = new WriteBatch(purpose)
@@ -95,25 +104,60 @@ final class BlockLists {
         }
 
         void addIfAbsent(Cid block) {
-            if (pages == 0 || !datastore.contains(Space.NODE, NodeIndexRows.member(block, id))) {
+            if (!isInPage(block)) {
                 add(block);
             }
         }
 
+        /** Also lists an inline block, because it counts towards the size of a pin. */
+        void addIfAbsent(ListedBlock block) {
+            if (!isInPage(block.cid())) {
+                append(block);
+            }
+        }
+
+        private boolean isInPage(Cid block) {
+            return pages > 0 && datastore.contains(Space.NODE, NodeIndexRows.member(block, id));
+        }
+
+        ListHead head() {
+            return new ListHead(id, pages, List.copyOf(tail));
+        }
+
         private void putMembers(WriteBatch batch) {
             byte[] pin = NodeIndexRows.encodeRoot(root);
-            tail.forEach(block -> batch.put(Space.NODE, NodeIndexRows.member(block, id), pin));
+            tail.stream()
+                    .filter(block -> !block.isInline())
+                    .forEach(block -> batch.put(Space.NODE, NodeIndexRows.member(block.cid(), id), pin));
         }
 
         /** Adds the changes that make this the list of its pin. */
         void stage(WriteBatch batch) {
+            if (pages > 0 || !tail.isEmpty()) {
+                stage(batch, NodeIndexRows.head(root.cid()), head().encode());
+            }
+        }
+
+        private void stage(WriteBatch batch, byte[] key, byte[] head) {
             if (pages > 0) {
                 batch.delete(Space.NODE, NodeIndexRows.orphan(id));
-            } else if (tail.isEmpty()) {
-                return;
             }
             putMembers(batch);
-            batch.put(Space.NODE, NodeIndexRows.head(root.cid()), new ListHead(id, pages, List.copyOf(tail)).encode());
+            batch.put(Space.NODE, key, head);
+        }
+
+        /** Makes this the list of its subtree, unless another pin has just written one. Returns the ID of the list that counts. */
+        long commitSubtree(int levels, long declaredBytes) {
+            WriteBatch batch = new WriteBatch(purpose);
+            stage(batch, NodeIndexRows.subtree(root.cid()), new SubtreeHead(levels, declaredBytes, head()).encode());
+            synchronized (BlockLists.this) {
+                SubtreeHead other = subtree(root.cid());
+                if (other != null) {
+                    return other.list().id();
+                }
+                datastore.write(batch, Durability.LATER);
+                return id;
+            }
         }
 
         @Override
@@ -129,14 +173,52 @@ final class BlockLists {
     ListHead head(Cid root) {
         try {
             byte[] value = root.codec() == Cid.RAW ? null : datastore.get(Space.NODE, NodeIndexRows.head(root));
-            return value == null ? null : ListHead.decode(value);
+            return value == null ? null : ListHead.read(ByteBuffer.wrap(value));
         } catch (CorruptDataException corrupt) {
             return null;
         }
     }
 
-    /** Visits the listed blocks, and returns whether that was all of them. */
-    boolean forEachBlock(ListHead head, Consumer<Cid> visitor) {
+    /**
+     * The list of the subtree below a block; null if it has none.
+     *
+     * @throws CorruptDataException if that is unknown
+     */
+    @Nullable
+    SubtreeHead subtree(Cid root) {
+        byte[] value = datastore.get(Space.NODE, NodeIndexRows.subtree(root));
+        return value == null ? null : SubtreeHead.decode(value);
+    }
+
+    /** As {@link #subtree}, but null for an unreadable list too. */
+    @Nullable
+    SubtreeHead readableSubtree(Cid root) {
+        try {
+            return subtree(root);
+        } catch (CorruptDataException corrupt) {
+            return null;
+        }
+    }
+
+    /** Visits the entries of a list, and those of each nested subtree for which the visitor returns true. Returns whether all were readable. */
+    boolean forEachNested(ListHead head, Predicate<ListedBlock> visitor) {
+        AtomicBoolean readable = new AtomicBoolean(true);
+        return forEachEntry(head, block -> {
+                    if (visitor.test(block) && block.isSubtree() && !forEachBelow(block.cid(), visitor)) {
+                        readable.set(false);
+                    }
+                })
+                && readable.get();
+    }
+
+    /** The same for the list of a subtree. */
+    boolean forEachBelow(Cid root, Predicate<ListedBlock> visitor) {
+        SubtreeHead subtree = readableSubtree(root);
+        return subtree != null && forEachNested(subtree.list(), visitor);
+    }
+
+    /** Visits the entries of one list, and returns whether that was all of them. */
+    boolean forEachEntry(ListHead head, Consumer<ListedBlock> visitor) {
         head.tail().forEach(visitor);
         AtomicInteger pages = new AtomicInteger();
         if (head.pages() > 0) {
@@ -151,11 +233,25 @@ final class BlockLists {
 
     /** Adds the changes that take a list from its pin. Its full pages are left to {@link #deleteOrphans}. */
     void stageRemoval(WriteBatch batch, Cid root, ListHead head) {
-        batch.delete(Space.NODE, NodeIndexRows.head(root));
-        head.tail().forEach(block -> batch.delete(Space.NODE, NodeIndexRows.member(block, head.id())));
+        stageDeletions(batch, NodeIndexRows.head(root), head);
         if (head.pages() > 0) {
             batch.put(Space.NODE, NodeIndexRows.orphan(head.id()), NodeRows.NOTHING);
         }
+    }
+
+    private static WriteBatch stageDeletions(WriteBatch batch, byte[] key, ListHead head) {
+        head.tail().forEach(block -> batch.delete(Space.NODE, NodeIndexRows.member(block.cid(), head.id())));
+        return batch.delete(Space.NODE, key);
+    }
+
+    /** Deletes the list of a subtree in one write, which has only deletions so that it works on a full disk. */
+    void deleteSubtree(Cid root, ListHead head) {
+        WriteBatch batch = stageDeletions(new WriteBatch(), NodeIndexRows.subtree(root), head);
+        if (head.pages() > 0) {
+            NodeIndexRows.scan(datastore, NodeIndexRows.pages(head.id()), () -> {})
+                    .forEach(page -> stagePageDeletion(batch, head.id(), page));
+        }
+        datastore.write(batch, Durability.LATER);
     }
 
     boolean hasOrphans() {
@@ -179,10 +275,11 @@ final class BlockLists {
     void deletePages(long id, Runnable check) {
         NodeIndexRows.scan(datastore, NodeIndexRows.pages(id), () -> {}).forEach(page -> {
             check.run();
-            WriteBatch batch = new WriteBatch().delete(Space.NODE, page.key());
-            NodeIndexRows.decodePage(page.value())
-                    .forEach(block -> batch.delete(Space.NODE, NodeIndexRows.member(block, id)));
-            datastore.write(batch, Durability.LATER);
+            datastore.write(stagePageDeletion(new WriteBatch(), id, page), Durability.LATER);
         });
+    }
+
+    private static WriteBatch stagePageDeletion(WriteBatch batch, long id, Datastore.Row page) {
+        return stageDeletions(batch, page.key(), new ListHead(id, 0, NodeIndexRows.decodePage(page.value())));
     }
 }

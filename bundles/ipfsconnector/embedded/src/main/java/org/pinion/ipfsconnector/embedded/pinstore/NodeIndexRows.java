@@ -30,31 +30,37 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Encodes the rows that are derived from the node's pins. Earlier releases delete every row with their prefix at each start, so none
- * survives a release that would not update it.
+ * Encodes the rows that are derived from the node's pins. An earlier release that lacks its own state row deletes them all at its start,
+ * so none survives a release that would misread it or would not update it.
  *
  * <pre>
- * m                            = built [CID]      the rows below are valid; 1 byte; the last pin that the build has passed
+ * m                            = as m 0           the state row of 0.2.0, whose lists have no subtrees
+ * m 0                          = built [CID]      the rows below are valid; 1 byte; the last pin that the build has passed
  * m c &lt;part&gt;                   = 3 x 8 bytes      a summand of the pins' totals
  * m e &lt;CID&gt;                    = id pages CIDs    a pin's block list: 8 bytes; 4 bytes; the blocks behind its full pages
+ * m t &lt;CIDv1&gt;                  = levels size list the list of a subtree: 1 byte; 8 bytes; as in m e
  * m j &lt;id&gt; &lt;page&gt;              = CIDs             a full page of a list
- * m i &lt;multihash&gt; &lt;codec&gt; &lt;id&gt; = depth CID        a block of that list, and its pin
+ * m i &lt;multihash&gt; &lt;codec&gt; &lt;id&gt; = depth CID        a block of that list, and its pin or, with depth -2, its subtree
  * m u &lt;id&gt;                     =                  a list with pages but without a pin: unfinished, or being deleted
  * m y &lt;CID&gt;                    =                  a pin whose blocks could not be listed yet
  * </pre>
  */
 final class NodeIndexRows {
-    static final byte[] STATE = {NodeRows.INDEX};
+    static final byte[] FLAT_STATE = {NodeRows.INDEX};
+    static final byte[] STATE = {NodeRows.INDEX, 0};
+    static final byte[] SUBTREES = {NodeRows.INDEX, 't'};
     static final byte[] ORPHANS = {NodeRows.INDEX, 'u'};
     static final byte[] UNLISTED = {NodeRows.INDEX, 'y'};
 
+    /** The depth that marks the owner of a list as a subtree instead of a pin. */
+    static final int SUBTREE_DEPTH = -2;
+
     private static final int PREFIX_BYTES = 2;
 
-    /** The head of a pin's block list. Every list has a new id, so deleting one never touches a later pin of the same CID. */
-    record ListHead(long id, int pages, List<Cid> tail) {
-        static ListHead decode(byte[] value) {
-            ByteBuffer in = ByteBuffer.wrap(value);
-            return new ListHead(in.getLong(), in.getInt(), readCids(in));
+    /** The head of a block list. Every list has a new id, so deleting one never touches a later pin of the same CID. */
+    record ListHead(long id, int pages, List<ListedBlock> tail) {
+        static ListHead read(ByteBuffer in) {
+            return new ListHead(in.getLong(), in.getInt(), readBlocks(in));
         }
 
         byte[] encode() {
@@ -63,6 +69,28 @@ final class NodeIndexRows {
                     .putLong(id)
                     .putInt(pages)
                     .put(blocks)
+                    .array();
+        }
+    }
+
+    /**
+     * The head of a subtree's list, which omits the root.
+     *
+     * @param levels the length of the longest path below the root
+     * @param declaredBytes the cumulative size of a dag-pb root; otherwise 0
+     */
+    record SubtreeHead(int levels, long declaredBytes, ListHead list) {
+        static SubtreeHead decode(byte[] value) {
+            ByteBuffer in = ByteBuffer.wrap(value);
+            return new SubtreeHead(in.get(), in.getLong(), ListHead.read(in));
+        }
+
+        byte[] encode() {
+            byte[] rest = list.encode();
+            return ByteBuffer.allocate(1 + Long.BYTES + rest.length)
+                    .put((byte) levels)
+                    .putLong(declaredBytes)
+                    .put(rest)
                     .array();
         }
     }
@@ -79,6 +107,11 @@ final class NodeIndexRows {
 
     static byte[] head(Cid root) {
         return key('e', root.size()).put(root.bytes()).array();
+    }
+
+    static byte[] subtree(Cid root) {
+        byte[] v1 = root.toV1().bytes();
+        return key('t', v1.length).put(v1).array();
     }
 
     static byte[] pages(long id) {
@@ -121,7 +154,8 @@ final class NodeIndexRows {
         return key('y', root.size()).put(root.bytes()).array();
     }
 
-    static Cid cidOfUnlisted(byte[] key) {
+    /** The CID in a key from {@link #unlisted} or {@link #subtree}. */
+    static Cid cidOf(byte[] key) {
         return Cid.ofBytes(Arrays.copyOfRange(key, PREFIX_BYTES, key.length));
     }
 
@@ -138,22 +172,23 @@ final class NodeIndexRows {
         return new Root(Cid.read(in), depth);
     }
 
-    static byte[] encodePage(Collection<Cid> blocks) {
-        ByteBuffer out = ByteBuffer.allocate(blocks.stream().mapToInt(Cid::size).sum());
+    static byte[] encodePage(Collection<ListedBlock> blocks) {
+        ByteBuffer out = ByteBuffer.allocate(
+                blocks.stream().mapToInt(ListedBlock::encodedBytes).sum());
         blocks.forEach(block -> block.writeTo(out));
         return out.array();
     }
 
-    static List<Cid> decodePage(byte[] value) {
-        return readCids(ByteBuffer.wrap(value));
+    static List<ListedBlock> decodePage(byte[] value) {
+        return readBlocks(ByteBuffer.wrap(value));
     }
 
-    private static List<Cid> readCids(ByteBuffer in) {
-        List<Cid> cids = new ArrayList<>();
+    private static List<ListedBlock> readBlocks(ByteBuffer in) {
+        List<ListedBlock> blocks = new ArrayList<>();
         while (in.hasRemaining()) {
-            cids.add(Cid.read(in));
+            blocks.add(ListedBlock.read(in));
         }
-        return cids;
+        return blocks;
     }
 
     /** The readable rows with a prefix; {@code onSkip} runs for the others. */

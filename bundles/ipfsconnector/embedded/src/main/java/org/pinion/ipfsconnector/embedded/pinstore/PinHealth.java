@@ -53,6 +53,7 @@ public final class PinHealth {
     private final PinStore pins;
     private final DamageRegistry damage;
     private final InstantSource clock;
+    private final SharedSubtrees subtrees;
     private final Map<Cid, Problem> unsupportedPins = new ConcurrentHashMap<>();
     private final Map<Cid, Problem> codecFaults = new ConcurrentHashMap<>();
     private volatile @Nullable Instant unreadableSince;
@@ -62,6 +63,7 @@ public final class PinHealth {
         this.pins = pins;
         this.damage = blocks.damage();
         this.clock = clock;
+        subtrees = new SharedSubtrees(blocks, pins);
     }
 
     /**
@@ -81,6 +83,15 @@ public final class PinHealth {
 
     public BlockIndex index() {
         return pins.index();
+    }
+
+    public SharedSubtrees subtrees() {
+        return subtrees;
+    }
+
+    /** Starts the scans for a sweep. It reads all pin records; an exception from {@code check} ends that. */
+    public PinnedRanges pinnedRanges(Runnable check) {
+        return new PinnedRanges(blocks.datastore(), pins.list(), blocks.count(), check);
     }
 
     /** Whether a failed disk or a missing file may be all that keeps a CID from being pinned. */
@@ -193,7 +204,10 @@ public final class PinHealth {
         PinScan.Result result = scan(scan, root);
         boolean isListed = result.opaque() != null
                 && result.codecFault() == null
-                && pins.index().forEachBlock(root.cid(), scan.visitor());
+                && pins.index().forEachBlock(root.cid(), block -> {
+                    scan.visitor().accept(block);
+                    return true;
+                });
         return isListed ? new PinScan.Result(result.damaged(), null, result.oddity(), null) : result;
     }
 

@@ -16,10 +16,13 @@ package org.pinion.ipfsconnector.embedded.pinstore;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
+import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
@@ -141,29 +144,60 @@ public final class PinIndexer {
     }
 
     private void list(Root root, Runnable check) {
-        Cid cid = root.cid();
+        if (index.hasList(root.cid())) {
+            save(root, null, check);
+        } else if (root.depth() != PinStore.ALL || !listWithSubtrees(root, check)) {
+            listFlat(root, check);
+        }
+    }
+
+    private boolean listWithSubtrees(Root root, Runnable check) {
+        NodeRows.Entry entry = blocks.entry(root.cid().multihash());
+        if (entry == null || !entry.mayLink(root.cid())) {
+            return false;
+        }
+        check.run();
+        BooleanSupplier checking = () -> {
+            check.run();
+            return false;
+        };
+        try (HeldBlocks held = blocks.holds().open();
+                BlockLists.Draft list =
+                        new SubtreeLister(blocks, pins.lists(), held, Purpose.CONTENT).list(root, checking)) {
+            if (list != null) {
+                save(root, list, check);
+            }
+            return list != null;
+        }
+    }
+
+    private void listFlat(Root root, Runnable check) {
         try (BlockLists.Draft list = pins.lists().draft(root, Purpose.CONTENT)) {
             PinScan scan = new PinScan(blocks, block -> {
                 check.run();
                 list.addIfAbsent(block);
             });
-            boolean walked = !index.hasList(cid)
-                    && health.scan(scan.skippingRawBlocks(), root).opaque() == null;
-            pins.locked(cid, () -> {
-                check.run();
-                if (!Objects.equals(pins.depth(cid), root.depth())) {
-                    return;
-                }
-                WriteBatch batch = new WriteBatch(Purpose.CONTENT);
-                boolean hasList = index.hasList(cid);
-                if (walked && !hasList) {
-                    list.stage(batch);
-                }
-                index.stageUnlisted(batch, cid, !walked && !hasList);
-                if (!batch.isEmpty()) {
-                    blocks.datastore().write(batch, Durability.LATER);
-                }
-            });
+            save(root, health.scan(scan.skippingRawBlocks(), root).opaque() == null ? list : null, check);
         }
+    }
+
+    /** {@code list} is null if the pin was not walked to its end. */
+    private void save(Root root, BlockLists.@Nullable Draft list, Runnable check) {
+        Cid cid = root.cid();
+        pins.locked(cid, () -> {
+            check.run();
+            if (!Objects.equals(pins.depth(cid), root.depth())) {
+                return;
+            }
+            WriteBatch batch = new WriteBatch(Purpose.CONTENT);
+            boolean hasList = index.hasList(cid);
+            if (list != null && !hasList) {
+                list.stage(batch);
+            }
+            index.stageUnlisted(batch, cid, list == null && !hasList);
+            if (!batch.isEmpty()) {
+                blocks.datastore().write(batch, Durability.LATER);
+            }
+        });
     }
 }

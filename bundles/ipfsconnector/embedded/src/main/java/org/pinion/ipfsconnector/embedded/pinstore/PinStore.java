@@ -168,8 +168,12 @@ public final class PinStore {
         }
         try (BlockLists.Draft list = lists.draft(root, Purpose.RECORDS)) {
             reached.forEach(datastore, some -> some.forEach(list::add));
-            return locks.call(cid, () -> !cancelled.getAsBoolean() && write(root, list));
+            return put(root, list, cancelled);
         }
+    }
+
+    boolean put(Root root, BlockLists.Draft list, BooleanSupplier cancelled) {
+        return locks.call(root.cid(), () -> !cancelled.getAsBoolean() && write(root, list));
     }
 
     /** The same for a pin that was not walked. Its blocks are indexed in the background. */

@@ -21,13 +21,13 @@ import java.util.function.Predicate;
 import org.pinion.ipfsconnector.embedded.blockstore.MarkFilter;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
-import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.flow.Cursor;
 
 /**
  * Finds most of the pinned blocks of a sweep by scans in key order, where a lookup for each would read a page of the store at random. It can
@@ -40,19 +40,15 @@ public final class PinnedRanges {
     private final Datastore datastore;
     private final MarkFilter recursiveRoots;
 
-    PinnedRanges(Datastore datastore, long blocks, Runnable check) {
+    PinnedRanges(Datastore datastore, Cursor<Root> pins, long blocks, Runnable check) {
         this.datastore = datastore;
         recursiveRoots = new MarkFilter(blocks, MarkFilter.MAX_BITS / 2, 0, 1);
-        ReadableRows.of(
-                        datastore,
-                        NodeRows.from(NodeRows.PIN),
-                        row -> new Root(NodeRows.cidOfPin(row.key()), NodeRows.depth(row.value())))
-                .forEach(root -> {
-                    check.run();
-                    if (root.depth() == PinStore.ALL && root.cid().codec() != Cid.RAW) {
-                        recursiveRoots.add(root.cid().multihash());
-                    }
-                });
+        pins.forEach(root -> {
+            check.run();
+            if (root.depth() == PinStore.ALL && root.cid().codec() != Cid.RAW) {
+                recursiveRoots.add(root.cid().multihash());
+            }
+        });
     }
 
     /** Whether this was a recursive pin when the sweep began, with the false positives of a Bloom filter. */

@@ -15,7 +15,6 @@ package org.pinion.ipfsconnector.embedded.pinstore;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -73,18 +72,22 @@ public final class ReclaimableBytes {
 
     private long countPin(Cid root, ReclaimablePins trash) {
         AtomicLong bytes = new AtomicLong();
-        Consumer<Cid> visitor = block -> {
+        Predicate<Cid> visitor = block -> {
+            if (store.holds().isHeld(block)) {
+                return false;
+            }
             // A block of several pins counts for the first one in the index.
             boolean isFirst = pins.index()
                     .findPin(block, any -> true)
                     .filter(first -> first.cid().equals(root))
                     .isPresent();
-            if (isFirst && !store.holds().isHeld(block)) {
+            if (isFirst) {
                 bytes.addAndGet(sizeUnlessKept(block, trash));
             }
+            return true;
         };
         if (BlockLists.isImplied(root)) {
-            visitor.accept(root);
+            var unused = visitor.test(root);
         }
         pins.index().forEachBlock(root, visitor);
         return bytes.get();

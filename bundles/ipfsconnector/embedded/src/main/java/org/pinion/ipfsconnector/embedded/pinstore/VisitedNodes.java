@@ -21,16 +21,17 @@ import org.pinion.ipld.multiformats.Multihash;
  * The nodes that a walk visited most recently, as 128-bit hashes in at most 16 MiB. Forgetting a node only makes the walk
  * repeat it. For one thread.
  */
-final class VisitedNodes {
+public final class VisitedNodes {
     private static final int MAX_PER_GENERATION = 1 << 18;
     private static final int FIRST_LONGS = 64;
 
     private long[] young = new long[FIRST_LONGS];
     private long[] old = new long[FIRST_LONGS];
     private int size;
+    private int generations = 1;
 
     /** Returns whether a block was not visited before with that codec and that depth below it. */
-    boolean add(Cid cid, int depth) {
+    public boolean add(Cid cid, int depth) {
         ByteBuffer name = ByteBuffer.allocate(
                         Long.BYTES + Integer.BYTES + cid.multihash().size())
                 .putLong(cid.codec())
@@ -45,6 +46,7 @@ final class VisitedNodes {
         }
         boolean isNew = old[slot(old, high, low)] == 0;
         if (size == MAX_PER_GENERATION) {
+            generations++;
             old = young;
             young = new long[FIRST_LONGS];
             size = 0;
@@ -54,6 +56,11 @@ final class VisitedNodes {
         put(young, high, low);
         size++;
         return isNew;
+    }
+
+    /** Whether {@link #add} may have stopped being exact. */
+    public boolean mayHaveForgotten() {
+        return generations > 2;
     }
 
     private void grow() {

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipfsconnector.embedded.MemoryStore;
 import org.pinion.ipfsconnector.embedded.TestStores;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -46,6 +47,8 @@ class BlockLeasesTest {
     private final MemoryStore store = new MemoryStore();
     private final Blockstore blocks = TestStores.blocks(store, executors::nanoTime);
     private final BlockLeases leases = blocks.leases();
+    private final CompleteSubtrees subtrees =
+            TestStores.health(blocks, new PinStore(store)).subtrees();
 
     private Cid garbage(int number) {
         byte[] data = "%010d".formatted(number).getBytes(StandardCharsets.UTF_8);
@@ -55,7 +58,7 @@ class BlockLeasesTest {
     }
 
     private Retained retain(Terms terms, Cid... cids) {
-        return leases.retain(new Retain(terms, List.of(cids), false), cid -> false);
+        return leases.retain(new Retain(terms, List.of(cids), false, false), cid -> false, subtrees);
     }
 
     private long collect() {
@@ -79,7 +82,7 @@ class BlockLeasesTest {
     @Test
     void aCommittedLeaseProtectsItsBlocksAcrossACrash() {
         Cid root = garbage(1);
-        leases.end(new End(UPLOAD, retain(UPLOAD, garbage(2)).instance(), List.of(root)));
+        leases.end(new End(UPLOAD, retain(UPLOAD, garbage(2)).instance(), List.of(root)), subtrees);
         store.crash();
 
         Blockstore reopened = TestStores.blocks(store, executors::nanoTime);
@@ -91,10 +94,10 @@ class BlockLeasesTest {
     void aLeaseThatWasLostAndBegunAgainCannotBeCommitted() {
         Cid root = garbage(1);
         long first = retain(UPLOAD, garbage(2)).instance();
-        leases.end(new End(UPLOAD, 0, List.of()));
+        leases.end(new End(UPLOAD, 0, List.of()), subtrees);
         retain(UPLOAD, root);
 
-        assertThatThrownBy(() -> leases.end(new End(UPLOAD, first, List.of(root))))
+        assertThatThrownBy(() -> leases.end(new End(UPLOAD, first, List.of(root)), subtrees))
                 .hasMessageContaining("expired");
         assertThat(collect()).isEqualTo(2);
     }
@@ -106,10 +109,12 @@ class BlockLeasesTest {
                 new WriteBatch().put(Space.BLOCKS, cids.get(0).multihash().bytes(), new byte[10]),
                 Datastore.Durability.SYNC);
 
-        Function<Boolean, List<Integer>> sizes = verify ->
-                leases.retain(new Retain(new Terms("1", "", 100), cids, verify), cids.get(1)::equals).blocks().stream()
-                        .map(Stored::bytes)
-                        .toList();
+        Function<Boolean, List<Integer>> sizes = verify -> leases
+                .retain(new Retain(new Terms("1", "", 100), cids, verify, false), cids.get(1)::equals, subtrees)
+                .blocks()
+                .stream()
+                .map(Stored::bytes)
+                .toList();
 
         assertThat(sizes.apply(false)).as("from the index").containsExactly(10, -1, 10);
         assertThat(sizes.apply(true)).as("after a read").containsExactly(-1, -1, 10);
@@ -154,7 +159,7 @@ class BlockLeasesTest {
         executors.advance(Duration.ofSeconds(1));
         assertThat(leases.expire()).isFalse();
         assertThat(collect()).isOne();
-        assertThatThrownBy(() -> leases.end(new End(terms, instance, List.of(root))))
+        assertThatThrownBy(() -> leases.end(new End(terms, instance, List.of(root)), subtrees))
                 .hasMessageContaining("expired");
     }
 }

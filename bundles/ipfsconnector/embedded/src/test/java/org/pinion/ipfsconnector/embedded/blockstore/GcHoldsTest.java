@@ -49,11 +49,11 @@ class GcHoldsTest {
         assertThat(List.of(BLOCK, TrackerFakes.cid(2)))
                 .filteredOn(holds::isHeld)
                 .containsExactly(BLOCK);
-        assertThat(holds.isEmpty()).isFalse();
+        assertThat(holds.hasOpen()).isTrue();
 
         second.close();
 
-        assertThat(holds.isEmpty()).isTrue();
+        assertThat(holds.hasOpen()).isFalse();
         MarkFilter marks = filter();
         holds.markInto(marks);
         assertThat(marks.spares(BLOCK.multihash())).isFalse();

@@ -37,6 +37,7 @@ import org.pinion.ipfsconnector.embedded.TestNode;
 import org.pinion.ipfsconnector.embedded.TestStores;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
+import org.pinion.ipfsconnector.embedded.blockstore.MarkFilter;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
@@ -208,6 +209,7 @@ class BlockIndexTest {
         }
         roots.forEach(pins::remove);
         settle();
+        TestStores.collect(blocks, MarkFilter.MAX_BITS);
         assertThat(listRows()).isEmpty();
     }
 
@@ -275,7 +277,7 @@ class BlockIndexTest {
         Cid root = pin(large());
         faulty.corrupt(Space.NODE, NodeIndexRows.page(pins.lists().head(root).id(), 1));
 
-        assertThat(pins.index().forEachBlock(root, block -> {})).isFalse();
+        assertThat(pins.index().forEachBlock(root, block -> true)).isFalse();
     }
 
     @Test
