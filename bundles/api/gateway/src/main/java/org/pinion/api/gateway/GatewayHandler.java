@@ -228,6 +228,10 @@ final class GatewayHandler {
                 download.keep(new BlockFetcher(origin, deadline, cachedOnly || settings.scope() == Scope.LOCAL));
         BlockFetcher local = download.keep(new BlockFetcher(origin, deadline, true));
         BlockSource blocks = pin == null ? fetcher : pinned.within(pin, fetcher);
+        if (target.mount().isLink()) {
+            String secret = new LinkPath(exchange.request().path()).secret;
+            blocks = new RecheckedBlocks(blocks, () -> services.links().get().verify(secret), deadline::now);
+        }
         BlockSource linked = pin == null ? blocks : pinned.remembering(pin, blocks);
         ContentReads reads = new ContentReads(blocks, linked, local, rereads ? LookupCache.NONE : lookups, denylist);
         new GatewayRequest(download, target, reads).answer();

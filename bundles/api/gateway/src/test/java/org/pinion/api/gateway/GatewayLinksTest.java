@@ -14,15 +14,20 @@
 package org.pinion.api.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +63,7 @@ class GatewayLinksTest {
     private final TrackerFakes.State state = new TrackerFakes.State();
     private final ExactRules rules = new ExactRules();
     private volatile ShareLinks.Grant grant;
+    private volatile boolean isRevoked;
     private Cid parent;
     private Cid sibling;
     private Cid notes;
@@ -78,7 +84,7 @@ class GatewayLinksTest {
         NODE.services().put(PinState.class, state);
         NODE.services().put(Guard.class, rules);
         NODE.services().put(ShareLinks.class, secret -> {
-            if (!secret.equals(SECRET)) {
+            if (isRevoked || !secret.equals(SECRET)) {
                 throw new HttpStatusException(410, "this link has been revoked");
             }
             return grant;
@@ -227,5 +233,30 @@ class GatewayLinksTest {
         assertThat(response.status()).isEqualTo(410);
         assertThat(response.body()).contains(Denylist.REFUSAL).doesNotContain(parent.toString());
         assertThat(get(LINK + "/site/").status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tar", "car&car-dups=y"})
+    @Timeout(60)
+    @Tag("slow")
+    void revokingALinkEndsItsRunningDownload(String format) throws Exception {
+        Cid endless = NODE.putFile("x".repeat(100_000));
+        for (int level = 0; level < 30; level++) {
+            endless = NODE.putDirectory(RunningNode.link("a", endless), RunningNode.link("b", endless));
+        }
+        grant = new ShareLinks.Grant(endless, grant.source(), "trip");
+        URI link = URI.create("http://" + HOST + ":" + port + LINK + "/?format=" + format);
+        try (InputStream body = link.toURL().openStream()) {
+            body.skipNBytes(1 << 20);
+            isRevoked = true;
+            assertThatThrownBy(() -> {
+                        while (!Thread.currentThread().isInterrupted()) {
+                            assertThat(body.readNBytes(1 << 20))
+                                    .as("an aborted download never looks complete")
+                                    .isNotEmpty();
+                        }
+                    })
+                    .isInstanceOf(IOException.class);
+        }
     }
 }
