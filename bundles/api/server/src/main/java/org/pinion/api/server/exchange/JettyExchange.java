@@ -240,8 +240,9 @@ public final class JettyExchange implements Exchange {
     @Override
     public CompletableFuture<Void> write(ByteBuffer data) {
         refuseStopped();
+        int bytes = data.remaining();
         CompletableFuture<Void> write = writer.write(data);
-        memory.writing(write);
+        memory.writing(write, bytes);
         return write;
     }
 

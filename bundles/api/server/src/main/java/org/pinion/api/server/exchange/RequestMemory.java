@@ -90,10 +90,10 @@ public final class RequestMemory {
         return isRefused;
     }
 
-    void writing(CompletableFuture<Void> write) {
+    void writing(CompletableFuture<Void> write, int bytes) {
         SlowReaderWatch current = watch;
-        if (current != null && !write.isDone()) {
-            current.blocked(write);
+        if (current != null) {
+            current.writing(write, bytes);
         }
     }
 

@@ -36,6 +36,12 @@ final class SlowReaderWatch {
     /** A write completes only when much of the send buffer has been read, so a large buffer hides the progress of a slow client. */
     private static final long MIN_BYTES_PER_SECOND = 8 << 10;
 
+    /** The client's own buffer hides its progress too. It can hold no more than was sent, so each of these amounts earns a second. */
+    private static final long SENT_BYTES_PER_SECOND = 16 << 10;
+
+    /** Together with {@link #INTERVAL}, less than a request waits for memory. */
+    private static final long MAX_EARNED_SECONDS = 20;
+
     private static final int MIN_BUFFER_BYTES = 32 << 10;
 
     /** With a larger share, the kernel's own tuning stays in force. */
@@ -48,6 +54,8 @@ final class SlowReaderWatch {
 
     private CompletableFuture<Void> write = CompletableFuture.completedFuture(null);
     private long blockedNanos;
+    private long sentBytes;
+    private int blockedBytes;
 
     /** How long the current write may take; null until it has been checked once. */
     private @Nullable Duration patience;
@@ -75,8 +83,14 @@ final class SlowReaderWatch {
         }
     }
 
-    /** Takes a write that the socket has not accepted at once. */
-    synchronized void blocked(CompletableFuture<Void> pending) {
+    /** Takes each write, and watches one that the socket has not accepted at once. */
+    synchronized void writing(CompletableFuture<Void> pending, int bytes) {
+        if (pending.isDone()) {
+            sentBytes += bytes;
+            return;
+        }
+        sentBytes += blockedBytes;
+        blockedBytes = bytes;
         write = pending;
         blockedNanos = NanoTime.now();
         patience = null;
@@ -107,7 +121,9 @@ final class SlowReaderWatch {
         }
         if (patience == null) {
             long bufferBytes = socket == null ? 0 : socket.sendBufferBytes();
-            patience = Duration.ofSeconds(Math.max(MIN_PATIENCE.toSeconds(), bufferBytes / MIN_BYTES_PER_SECOND));
+            long earned = Math.min(MAX_EARNED_SECONDS, sentBytes / SENT_BYTES_PER_SECOND);
+            patience = Duration.ofSeconds(
+                    Math.max(MIN_PATIENCE.toSeconds(), Math.max(earned, bufferBytes / MIN_BYTES_PER_SECOND)));
             limitBuffer(socket, budget);
         }
         if (NanoTime.since(blockedNanos) > patience.toNanos()
