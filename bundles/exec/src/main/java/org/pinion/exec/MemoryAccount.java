@@ -71,11 +71,17 @@ final class MemoryAccount {
 
     /** Whether the owner is within the limits that no freed memory of another use would lift. */
     boolean allows(String owner, long wanted) {
-        Holding own = holding(owner);
-        return reservations < share.maxReservations()
-                && (own.reservations == 0
-                        || (own.reservations < share.maxReservations() / 4 * 3
-                                && wanted <= share.maxBytesPerOwner() - own.bytes));
+        return !isFull() && isWithinOwnLimits(holding(owner), wanted);
+    }
+
+    private boolean isFull() {
+        return reservations >= share.maxReservations();
+    }
+
+    private boolean isWithinOwnLimits(Holding own, long wanted) {
+        return own.reservations == 0
+                || (own.reservations < share.maxReservations() / 4 * 3
+                        && wanted <= share.maxBytesPerOwner() - own.bytes);
     }
 
     /** Whether there is memory for a reservation, if that much of the common memory is free. */
@@ -86,13 +92,17 @@ final class MemoryAccount {
         }
         Holding own = holding(owner);
         return reservations == 0
-                || isLargestFolder(own)
+                || isLargestGrowing(own)
                 || (wanted <= room && (own.reservations == 0 || own.bytes + wanted <= (bytes + room) / 4 * 3));
     }
 
-    /** Adds that all wait to grow would otherwise wait for each other. */
-    private boolean isLargestFolder(Holding own) {
-        return use == MemoryUse.FOLDER && holdings.values().stream().allMatch(other -> other.bytes <= own.bytes);
+    private boolean growsInSteps() {
+        return use == MemoryUse.FOLDER || use == MemoryUse.WALK;
+    }
+
+    /** Owners that all wait to grow would otherwise wait for each other. */
+    private boolean isLargestGrowing(Holding own) {
+        return growsInSteps() && holdings.values().stream().allMatch(other -> other.bytes <= own.bytes);
     }
 
     void enqueue(Request request) {
@@ -117,7 +127,7 @@ final class MemoryAccount {
     /** The request whose turn it is: the oldest of the owner that holds the least. Null if no waiting one {@link #allows} a grant. */
     @Nullable
     Request next() {
-        if (reservations >= share.maxReservations()) {
+        if (isFull()) {
             return null;
         }
         Request next = null;
@@ -125,10 +135,10 @@ final class MemoryAccount {
             Request first = queue.iterator().next();
             Holding own = holding(first.owner);
             // In a crowd most owners hold nothing, and this runs at every change of the budget.
-            if (isLargestFolder(own) || (own.reservations == 0 && use != MemoryUse.FOLDER)) {
+            if (isLargestGrowing(own) || (own.reservations == 0 && !growsInSteps())) {
                 return first;
             }
-            if (allows(first.owner, first.bytes) && (next == null || own.bytes < holding(next.owner).bytes)) {
+            if (isWithinOwnLimits(own, first.bytes) && (next == null || own.bytes < holding(next.owner).bytes)) {
                 next = first;
             }
         }

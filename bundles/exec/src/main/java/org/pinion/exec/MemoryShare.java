@@ -26,26 +26,29 @@ record MemoryShare(long guaranteedBytes, long maxBytes, int maxReservations, lon
     private static final int PARTS = 32;
     private static final int MANY = Integer.MAX_VALUE;
     private static final long ALL = Long.MAX_VALUE;
-    /** A request that waits keeps about 15 KiB outside the budget. */
-    private static final int MAX_WAITING = 1024;
+    /** A request that waits has no reservation yet, and keeps about 15 KiB. The queue of a use thus takes an eighth of the budget's size. */
+    private static final int BUDGET_BYTES_PER_WAITING = 128 << 10;
 
-    /** The server keeps 64 KiB of the body of each upload that waits. */
-    private static final int MAX_WAITING_UPLOADS = 512;
+    private static final int MIN_WAITING = 256;
+    private static final int MAX_WAITING = 16_384;
 
     /** Three of the largest messages. */
     private static final long MAX_RECEIVED_PER_NODE = 12 << 20;
 
     static MemoryShare of(MemoryUse use, long totalBytes) {
         long part = totalBytes / PARTS;
+        int waiting = (int) Math.max(MIN_WAITING, Math.min(MAX_WAITING, totalBytes / BUDGET_BYTES_PER_WAITING));
         return switch (use) {
-            case PUSH -> new MemoryShare(3 * part, ALL, MANY, ALL, MAX_WAITING);
-            case BITSWAP_RECEIVE -> new MemoryShare(2 * part, ALL, MANY, MAX_RECEIVED_PER_NODE, MAX_WAITING);
-            case BITSWAP_SEND -> new MemoryShare(part, 8 * part, MANY, ALL, MAX_WAITING);
-            case PAGE, EXPORT -> new MemoryShare(part, ALL, MANY, ALL, MAX_WAITING);
-            case LISTING -> new MemoryShare(part, ALL, 96, ALL, MAX_WAITING);
-            case DOWNLOAD -> new MemoryShare(2 * part, ALL, MANY, ALL, MAX_WAITING);
-            case FOLDER -> new MemoryShare(0, ALL, MANY, ALL, MAX_WAITING);
-            case UPLOAD -> new MemoryShare(2 * part, ALL, 64, ALL, MAX_WAITING_UPLOADS);
+            case PUSH -> new MemoryShare(3 * part, ALL, MANY, ALL, waiting);
+            case BITSWAP_RECEIVE -> new MemoryShare(2 * part, ALL, MANY, MAX_RECEIVED_PER_NODE, waiting);
+            case BITSWAP_SEND -> new MemoryShare(part, 8 * part, MANY, ALL, waiting);
+            case PAGE, EXPORT -> new MemoryShare(part, ALL, MANY, ALL, waiting);
+            case LOOKUP -> new MemoryShare(part / 2, ALL, 128, ALL, waiting);
+            case LISTING -> new MemoryShare(part / 2, ALL, 96, ALL, waiting);
+            case DOWNLOAD -> new MemoryShare(2 * part, ALL, MANY, ALL, waiting);
+            case WALK, FOLDER -> new MemoryShare(0, ALL, MANY, ALL, waiting);
+            // The server also keeps 64 KiB of the body of each upload that waits.
+            case UPLOAD -> new MemoryShare(2 * part, ALL, 64, ALL, waiting / 2);
             case KEPT_BLOCK, PREFETCH -> new MemoryShare(0, 4 * part, MANY, ALL, 0);
         };
     }

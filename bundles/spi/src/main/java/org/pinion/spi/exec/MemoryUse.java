@@ -23,12 +23,16 @@ public enum MemoryUse {
     BITSWAP_SEND,
     /** The response of a small file or a generated page. */
     PAGE,
+    /** The resolution of a path, which blocks a thread of an API and may wait for blocks. */
+    LOOKUP,
     /** A list that grows with the pin set or with a directory. Its handler blocks a thread. */
     LISTING,
     /** The response of a large file. */
     DOWNLOAD,
     /** The response of an archive. */
     EXPORT,
+    /** The CIDs that the export of a large DAG has visited. It grows like {@link #FOLDER}. */
+    WALK,
     /** The entries of a large folder that is being added. It grows in steps, so its largest owner never waits. */
     FOLDER,
     /** A request that brings content. Its handler blocks a thread. */

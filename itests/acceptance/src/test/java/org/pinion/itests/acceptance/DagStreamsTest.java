@@ -32,7 +32,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,8 +65,6 @@ class DagStreamsTest {
     private static final Cid MISSING = Cid.v1(Cid.RAW, Multihash.sha256("nobody has it".getBytes(UTF_8)));
     private static final int RPC = TestPeer.freePort();
     private static final int GATEWAY = TestPeer.freePort();
-    /** The size of the worker pool of each API, by its port. */
-    private static final Map<Integer, Integer> WORKERS = Map.of(RPC, 64, GATEWAY, 256);
 
     private static final int FANOUT = 100;
     private static final int LEAF_BYTES = 1000;
@@ -195,46 +192,48 @@ class DagStreamsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"cat", "get", "ls", "refs", "dag/stat", "dag/export"})
-    void commandsThatWaitForABlockEndWithTheirClients(String command) throws Exception {
-        Cid node = Cid.v1(Cid.DAG_PB, MISSING.multihash());
-        assertWorkersAreReleased(RPC, "POST /api/v0/" + command + "?arg=" + node, rpc("version"));
-    }
-
+    /** {@code MissingBlocksTest} has the other commands, and checks the fetches and the memory. */
     @Test
     void downloadsEndWithTheirClients() throws Exception {
-        assertWorkersAreReleased(GATEWAY, "GET /ipfs/" + incomplete + "?format=tar", gateway(petabyte + "?format=raw"));
-    }
-
-    /** Occupies every worker of an API, disconnects, and expects the API to serve again. */
-    private static void assertWorkersAreReleased(int port, String line, HttpRequest.Builder probe) throws Exception {
         List<Socket> clients = new ArrayList<>();
         try {
-            for (int i = 0; i < WORKERS.get(port); i++) {
-                clients.add(open(port, line));
+            // More than the commands that run at once, and they have no timeout that could end them.
+            for (int i = 0; i < 70; i++) {
+                clients.add(open(RPC, "POST /api/v0/cat?arg=" + MISSING));
             }
-            Await.until(
-                    "all workers are busy",
-                    LIMIT,
-                    () -> responds(probe, Duration.ofMillis(300)) ? "one is free" : "",
-                    peer::log);
+            for (int i = 0; i < 40; i++) {
+                clients.add(open(GATEWAY, "GET /ipfs/" + incomplete + "?format=tar"));
+            }
+            awaitWaitingDownloads(clients.size(), LIMIT);
+            for (HttpRequest.Builder other : List.of(rpc("version"), gateway(petabyte + "?format=raw"))) {
+                assertThat(CLIENT.send(other.timeout(LIMIT).build(), BodyHandlers.discarding())
+                                .statusCode())
+                        .isEqualTo(200);
+            }
         } finally {
             for (Socket client : clients) {
                 client.close();
             }
         }
-        assertThat(responds(probe, Duration.ofSeconds(15))).isTrue();
+        // Sooner than the gateway's timeout for a block.
+        awaitWaitingDownloads(0, Duration.ofSeconds(15));
     }
 
-    private static boolean responds(HttpRequest.Builder request, Duration limit) throws Exception {
-        try {
-            return CLIENT.send(request.timeout(limit).build(), BodyHandlers.discarding())
-                            .statusCode()
-                    == 200;
-        } catch (HttpTimeoutException busy) {
-            return false;
-        }
+    private static void awaitWaitingDownloads(int expected, Duration limit) {
+        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        Await.until(
+                expected + " downloads wait for a block",
+                limit,
+                () -> {
+                    long waiting = Program.script(
+                                    LIMIT, Map.of(), folder, "'" + jcmd + "' " + peer.pid() + " Thread.print")
+                            .expectSuccess()
+                            .lines()
+                            .filter(line -> line.contains("BlockFetcher.fetch("))
+                            .count();
+                    return waiting == expected ? "" : waiting + " wait";
+                },
+                peer::log);
     }
 
     private static Socket open(int port, String line) throws IOException {

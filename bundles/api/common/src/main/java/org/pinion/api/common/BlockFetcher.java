@@ -139,9 +139,12 @@ public final class BlockFetcher implements BlockSource, AutoCloseable {
             throw KuboApiException.notLocal(cid);
         }
         Prefetch started = ahead.get(cid);
+        CompletableFuture<byte[]> wanted = started == null ? origin.fetch(cid) : started.data();
+        deadline.beginBlockWait();
         try {
-            return origin.await(cid, started == null ? origin.fetch(cid) : started.data(), deadline);
+            return origin.await(cid, wanted, deadline);
         } finally {
+            deadline.endBlockWait();
             cancelPrefetch(cid);
         }
     }

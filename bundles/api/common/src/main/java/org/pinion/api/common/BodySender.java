@@ -108,10 +108,6 @@ final class BodySender implements AutoCloseable {
         return null;
     }
 
-    boolean hasMemoryForBlock() {
-        return kept != null;
-    }
-
     /** Returns whether there is anything left to send. */
     private boolean fill() throws Exception {
         if (unsent.size() == 0) {

@@ -21,14 +21,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.exec.Reservation;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
 
 /**
@@ -41,25 +42,23 @@ public final class Download {
 
     private final Exchange exchange;
     private final Downloads.FailureHandler failures;
-    private final Workers senders;
-    private final SendTurns turns;
+    private final DownloadThreads senders;
     private final Executors executors;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private final Deque<Runnable> cleanups = new ArrayDeque<>(4);
     private final List<Runnable> trims = new ArrayList<>(2);
     private @Nullable ResponseBody body;
+    private @Nullable WalkMemory walks;
+
+    /** Null while the handler runs on a thread of the server. */
+    private DownloadThreads.@Nullable Turn turn;
+
     private Runnable head = () -> {};
 
-    Download(
-            Exchange exchange,
-            Downloads.FailureHandler failures,
-            Workers senders,
-            SendTurns turns,
-            Executors executors) {
+    Download(Exchange exchange, Downloads.FailureHandler failures, DownloadThreads senders, Executors executors) {
         this.exchange = exchange;
         this.failures = failures;
         this.senders = senders;
-        this.turns = turns;
         this.executors = executors;
     }
 
@@ -68,11 +67,37 @@ public final class Download {
         return exchange;
     }
 
+    /** Returns a deadline, which now ends with the client, and lets other downloads run while this one waits for a block. */
+    public RequestDeadline watch(RequestDeadline deadline) {
+        deadline.onBlockWait(this::waitsForBlock);
+        return deadline.endingWith(exchange);
+    }
+
+    private void waitsForBlock(long nanos) {
+        if (turn != null) {
+            turn.waitsForBlock(nanos);
+        }
+    }
+
     /** Returns a fetcher, which is closed when the download ends, and trimmed while its client is slow. */
     public BlockFetcher keep(BlockFetcher fetcher) {
         onEnd(fetcher::close);
         onTrim(fetcher::trim);
         return fetcher;
+    }
+
+    /**
+     * Returns a new filter that accepts each CID once. Its memory counts in the budget until the download ends, so it may block, and fails with
+     * {@code UNAVAILABLE} if it cannot grow in time.
+     */
+    public Predicate<Cid> firstVisits() {
+        WalkMemory memory = walks;
+        if (memory == null) {
+            memory = new WalkMemory(executors.memory(), () -> waitsForBlock(Long.MAX_VALUE));
+            onEnd(memory::close);
+            walks = memory;
+        }
+        return memory.firstVisits();
     }
 
     /** Adds what runs when the download ends, before all that was added earlier. */
@@ -113,7 +138,7 @@ public final class Download {
         return end;
     }
 
-    /** Runs the handler on this thread, and then sends what the socket takes at once. */
+    /** Runs the handler on this thread, which also begins to send a page. Larger bodies go to the senders, so that pages do not queue behind them. */
     void start(Downloads.Handler handler) {
         guarded(() -> {
             handler.handle(this);
@@ -123,12 +148,14 @@ public final class Download {
                 return;
             }
             CompletableFuture<Reservation> wanted = exchange.reserve(content.use(), content.reservedBytes());
-            if (wanted.isDone()) {
+            if (wanted.isDone() && content.use() == MemoryUse.PAGE) {
                 begin(content, wanted);
-            } else {
-                trim();
-                after(wanted, () -> begin(content, wanted));
+                return;
             }
+            if (!wanted.isDone() || senders.isBusy()) {
+                trim();
+            }
+            after(wanted, () -> begin(content, wanted));
         });
     }
 
@@ -157,7 +184,7 @@ public final class Download {
             if (executors.nanoTime() - paused > SLOW_NANOS) {
                 trim();
             }
-            proceed(sender, turns.take(sender));
+            proceed(sender, sender.sendSome());
         });
     }
 
@@ -166,20 +193,17 @@ public final class Download {
     }
 
     private void after(CompletableFuture<?> awaited, Work work) {
-        var unused =
-                awaited.whenComplete((result, failure) -> submit(senders, "the API is stopping", () -> guarded(work)));
+        var unused = awaited.whenComplete((result, failure) -> submit(senders, () -> guarded(work)));
     }
 
-    /** Ends the download if the workers refuse or drop the task. */
-    void submit(Workers workers, String busyMessage, Runnable task) {
-        var unused = workers.<Void>call(busyMessage, () -> {
+    /** Ends the download if the task is refused or dropped. */
+    void submit(DownloadThreads threads, Runnable task) {
+        threads.submit(
+                given -> {
+                    turn = given;
                     task.run();
-                    return null;
-                })
-                .exceptionally(refused -> {
-                    finish(refused);
-                    return null;
-                });
+                },
+                this::finish);
     }
 
     private void guarded(Work work) {

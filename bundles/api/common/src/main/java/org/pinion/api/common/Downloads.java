@@ -15,24 +15,30 @@ package org.pinion.api.common;
 
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
+import org.pinion.common.PeerSize;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
 
 /** Serves the requests of an API that read content. A request holds a thread while it reads blocks, and none while its client reads. Thread-safe. */
 public final class Downloads implements AutoCloseable {
-    /** Each may wait for a block from another node. */
-    private static final int MAX_SENDING = 128;
+    /** Few, because each holds a block while it waits for a core. */
+    private static final int MAX_SENDING = Math.max(32, 4 * Runtime.getRuntime().availableProcessors());
 
     /** The queue holds each download at most once, and the memory budget admits fewer. */
     private static final int MAX_QUEUED_SENDS = 1 << 20;
 
-    private static final int MAX_WAITING = 8192;
+    /** A queued request has no reservation yet, so the size of the budget limits their number. */
+    private static final int QUEUED_PER_MIB = 32;
+
+    /** The threads that may wait for blocks from other nodes, beside those that work. */
+    private static final int WAITING_PER_MIB = 3;
+
+    /** Beyond this budget, threads are scarcer than memory. */
+    private static final int MAX_MIB = 512;
 
     private final Executors executors;
-    private final Workers handlers;
-    private final Workers senders;
-    private final SendTurns turns = new SendTurns();
+    private final DownloadThreads handlers;
+    private final DownloadThreads senders;
 
     /** Looks up what a request asks for. It responds itself, or leaves a body with {@link Download#send}. May block. */
     @FunctionalInterface
@@ -51,20 +57,21 @@ public final class Downloads implements AutoCloseable {
     /** {@code name} is that of the threads, and {@code maxHandlers} the number of handlers that run at once. */
     public Downloads(String name, int maxHandlers, Executors executors) {
         this.executors = executors;
-        handlers = executors.workers(name, maxHandlers, MAX_WAITING);
-        senders = executors.workers(name + ".send", MAX_SENDING, MAX_QUEUED_SENDS);
+        int mib = Math.min(MAX_MIB, PeerSize.TRANSFER_MIB.value());
+        handlers = new DownloadThreads(name, maxHandlers, mib * WAITING_PER_MIB, mib * QUEUED_PER_MIB, executors);
+        senders = new DownloadThreads(name + ".send", MAX_SENDING, mib * WAITING_PER_MIB, MAX_QUEUED_SENDS, executors);
     }
 
     /** Serves a request without blocking. The result fails with {@code UNAVAILABLE} if too many wait for a thread. */
     public CompletionStage<Void> serve(Exchange exchange, Handler handler, FailureHandler failures) {
-        Download download = new Download(exchange, failures, senders, turns, executors);
-        download.submit(handlers, "too many requests wait; try again later", () -> download.start(handler));
+        Download download = new Download(exchange, failures, senders, executors);
+        download.submit(handlers, () -> download.start(handler));
         return download.end();
     }
 
     /** As {@link #serve}, but runs the handler on the calling thread. */
     public CompletionStage<Void> serveHere(Exchange exchange, Handler handler, FailureHandler failures) {
-        Download download = new Download(exchange, failures, senders, turns, executors);
+        Download download = new Download(exchange, failures, senders, executors);
         download.start(handler);
         return download.end();
     }

@@ -151,7 +151,7 @@ public final class EmbeddedNode implements AutoCloseable {
             }
         } catch (ExecutionException e) {
             throw ClusterException.of(e);
-        } catch (KuboApiException over) {
+        } catch (RuntimeException over) {
             future.cancel(false);
             throw over;
         } catch (InterruptedException e) {

@@ -16,6 +16,7 @@ package org.pinion.api.common;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.MemoryBudget;
@@ -35,6 +36,9 @@ public final class RequestDeadline {
     private long endNanos;
     private @Nullable Exchange unwatched;
     private long watchFromNanos;
+    private LongConsumer onBlockWait = nanos -> {};
+    private boolean waitsForBlock;
+    private long blockWaitFromNanos;
     private final CountDownLatch abandoned = new CountDownLatch(1);
 
     private RequestDeadline(Executors executors, long endNanos, boolean hasTimeout, long stepNanos) {
@@ -72,6 +76,20 @@ public final class RequestDeadline {
         unwatched = null;
     }
 
+    /** Sets what repeatedly gets the nanoseconds for which a block has been awaited. It ends the wait by throwing. */
+    void onBlockWait(LongConsumer listener) {
+        onBlockWait = listener;
+    }
+
+    void beginBlockWait() {
+        waitsForBlock = true;
+        blockWaitFromNanos = now();
+    }
+
+    void endBlockWait() {
+        waitsForBlock = false;
+    }
+
     /** Restarts a deadline that applies {@link #perBlock}. */
     void step() {
         if (stepNanos > 0) {
@@ -103,6 +121,9 @@ public final class RequestDeadline {
 
     /** Nanoseconds for which a caller may block before it asks again; fails like {@link #left}. */
     public long nextWaitNanos() {
+        if (waitsForBlock) {
+            onBlockWait.accept(now() - blockWaitFromNanos);
+        }
         return Math.min(left(), CLIENT_CHECK_NANOS);
     }
 

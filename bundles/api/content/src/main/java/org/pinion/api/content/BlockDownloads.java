@@ -24,16 +24,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Reservations;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 
 /** Runs the block downloads of all requests, and bounds their number and their memory. Thread-safe. */
 final class BlockDownloads implements AutoCloseable {
-    /** Requests that may wait for blocks on the REST API's threads, of which they must leave some free. */
-    private static final int MAX_READERS = 96;
+    /** The state of a request that waits for a block. It keeps none of the blocks on its path. */
+    private static final int LOOKUP_BYTES = 32 << 10;
 
     private static final int MAX_RUNNING = 48;
 
@@ -51,7 +55,6 @@ final class BlockDownloads implements AutoCloseable {
     private final Workers workers;
     private final MemberNodes memberNodes;
     private final AtomicInteger readers = new AtomicInteger();
-    private final AtomicInteger blockedThreads = new AtomicInteger();
 
     /** For each location, its unfinished downloads in order; the first ones are running. Guarded by itself. */
     private final Map<BlockLocation, List<Job>> jobs = new HashMap<>();
@@ -88,22 +91,18 @@ final class BlockDownloads implements AutoCloseable {
         return services;
     }
 
-    /** Admits a request on a thread of the REST API, which must call {@link #leaveThread} and {@link #leave}. */
+    /**
+     * Admits a lookup on a thread of an API. It does not wait for the budget, because that would occupy the thread too.
+     *
+     * @throws ClusterException {@code UNAVAILABLE} if the budget has no room for it
+     */
+    Reservation reserveLookup(Caller caller) {
+        return Reservations.await(
+                services.executors().memory().reserve(MemoryUse.LOOKUP, caller.user(), LOOKUP_BYTES, Duration.ZERO));
+    }
+
+    /** Counts a reader among those that share the prefetches; it must call {@link #leave}. */
     void enter() {
-        if (blockedThreads.incrementAndGet() > MAX_READERS) {
-            leaveThread();
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, MAX_READERS + " requests are reading content already; try again later");
-        }
-        enterUnlimited();
-    }
-
-    void leaveThread() {
-        blockedThreads.decrementAndGet();
-    }
-
-    /** Counts a request that the memory budget limits; it must call {@link #leave}. */
-    void enterUnlimited() {
         readers.incrementAndGet();
     }
 

@@ -49,7 +49,7 @@ public final class ClusterReadsService implements ClusterReads {
 
     @Override
     public Reader open(Duration blockTimeout, boolean usesNetwork) {
-        downloads.enterUnlimited();
+        downloads.enter();
         return new ClusterBlocks(
                 downloads,
                 blockTimeout,

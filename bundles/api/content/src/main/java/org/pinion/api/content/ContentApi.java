@@ -44,6 +44,7 @@ import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.names.ContentResolver;
@@ -156,7 +157,9 @@ public final class ContentApi implements EndpointProvider {
     }
 
     private ContentStat stat(EndpointCall call) {
-        try (ContentRead read = ContentRead.open(call.exchange(), downloads)) {
+        Reservation memory = downloads.reserveLookup(call.exchange().caller());
+        try (memory;
+                ContentRead read = ContentRead.open(call.exchange(), downloads)) {
             NodeSummary summary = read.summary();
             String name = read.target().name();
             boolean typed = summary.type() == NodeSummary.Type.FILE && call.flag("sniff");

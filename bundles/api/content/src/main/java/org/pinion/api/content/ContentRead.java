@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.BlockedPathFilter;
@@ -53,7 +54,7 @@ final class ContentRead implements AutoCloseable {
     private final BlockDownloads downloads;
     private final ContentTarget target;
     private final BlockFetcher fetcher;
-    private final boolean holdsThread;
+
     private Cid cid;
     private boolean closed;
 
@@ -63,8 +64,7 @@ final class ContentRead implements AutoCloseable {
     /** As {@link #latest}, for the entries of a directory, whose children are not prefetched. */
     private @Nullable Block latestEntry;
 
-    private ContentRead(BlockDownloads downloads, ContentTarget target, BlockFetcher fetcher, boolean holdsThread) {
-        this.holdsThread = holdsThread;
+    private ContentRead(BlockDownloads downloads, ContentTarget target, BlockFetcher fetcher) {
         this.downloads = downloads;
         this.target = target;
         this.fetcher = fetcher;
@@ -73,12 +73,12 @@ final class ContentRead implements AutoCloseable {
 
     /** Checks the parameters of a request and follows its path. */
     static ContentRead open(Exchange exchange, BlockDownloads downloads) throws IOException {
-        return open(exchange, downloads, true);
+        return open(exchange, downloads, deadline -> deadline.endingWith(exchange));
     }
 
     /** As {@link #open}, for a read that ends with a download. */
     static ContentRead forDownload(Download download, BlockDownloads downloads) throws IOException {
-        ContentRead read = open(download.exchange(), downloads, false);
+        ContentRead read = open(download.exchange(), downloads, download::watch);
         download.onEnd(read::close);
         download.onTrim(read::trim);
         return read;
@@ -90,7 +90,7 @@ final class ContentRead implements AutoCloseable {
         fetcher.trim();
     }
 
-    private static ContentRead open(Exchange exchange, BlockDownloads downloads, boolean holdsThread)
+    private static ContentRead open(Exchange exchange, BlockDownloads downloads, UnaryOperator<RequestDeadline> watch)
             throws IOException {
         ContentServices services = downloads.services();
         Duration timeout = blockTimeout(exchange.request().parameter(BLOCK_TIMEOUT));
@@ -99,16 +99,11 @@ final class ContentRead implements AutoCloseable {
                 given.path(),
                 () -> RequestDeadline.unlimited(services.executors()).endingWith(exchange));
         ContentTarget target = new ContentTarget(path.root(), path.names(), given.name());
-        RequestDeadline deadline =
-                RequestDeadline.perBlock(timeout, services.executors()).endingWith(exchange);
+        RequestDeadline deadline = watch.apply(RequestDeadline.perBlock(timeout, services.executors()));
         BlockFetcher fetcher =
                 new BlockFetcher(new ClusterBlocks(downloads, timeout, BlockLocation.Node.NETWORK), deadline);
-        if (holdsThread) {
-            downloads.enter();
-        } else {
-            downloads.enterUnlimited();
-        }
-        ContentRead read = new ContentRead(downloads, target, fetcher, holdsThread);
+        downloads.enter();
+        ContentRead read = new ContentRead(downloads, target, fetcher);
         try {
             read.cid = new UnixFsReader(fetcher::getWithoutChildren)
                     .resolve(target.root(), String.join("/", target.names()));
@@ -239,9 +234,7 @@ final class ContentRead implements AutoCloseable {
         if (!closed) {
             closed = true;
             fetcher.close();
-            if (holdsThread) {
-                downloads.leaveThread();
-            }
+
             downloads.leave();
         }
     }

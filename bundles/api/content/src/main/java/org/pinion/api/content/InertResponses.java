@@ -119,7 +119,7 @@ final class InertResponses {
                 read,
                 CarArchive.MEDIA_TYPE,
                 ".car",
-                CarArchive.of(new DagWalker(read.archiveBlocks()), read.cid(), cid -> true));
+                CarArchive.of(new DagWalker(read.archiveBlocks(), download.firstVisits()), read.cid(), cid -> true));
     }
 
     private static void archive(

@@ -21,6 +21,7 @@ import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.PathResolver;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.names.ContentResolver;
 
 /** Resolves references with the cluster's names, and follows their paths through the blocks of any peer. */
@@ -41,15 +42,17 @@ final class ReferenceResolver implements ContentResolver {
     @Override
     public Cid cid(String reference, Caller caller) {
         IpfsPath path = resolve(reference, caller).path();
-        return path.bareCid().orElseGet(() -> follow(path));
+        return path.bareCid().orElseGet(() -> follow(path, caller));
     }
 
-    private Cid follow(IpfsPath given) {
+    private Cid follow(IpfsPath given, Caller caller) {
         Duration timeout = ContentRead.DEFAULT_BLOCK_TIMEOUT;
+        Reservation memory = downloads.reserveLookup(caller);
         downloads.enter();
-        try (BlockFetcher blocks = new BlockFetcher(
-                new ClusterBlocks(downloads, timeout, BlockLocation.Node.NETWORK),
-                RequestDeadline.perBlock(timeout, services.executors()))) {
+        try (memory;
+                BlockFetcher blocks = new BlockFetcher(
+                        new ClusterBlocks(downloads, timeout, BlockLocation.Node.NETWORK),
+                        RequestDeadline.perBlock(timeout, services.executors()))) {
             IpfsPath path = services.allowedPath(given, () -> RequestDeadline.unlimited(services.executors()));
             return new PathResolver(blocks::getWithoutChildren).resolveLink(path);
         } catch (IOException | RuntimeException failure) {

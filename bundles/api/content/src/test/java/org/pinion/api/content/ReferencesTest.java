@@ -192,4 +192,13 @@ class ReferencesTest {
                         .failure())
                 .contains("2 members are named");
     }
+
+    @Test
+    void resolvedPathsDoNotUseUpTheLimitOfLookups() {
+        ContentResolver resolver =
+                cluster.services().part(ContentResolver.class).get();
+        for (int i = 0; i < 200; i++) {
+            assertThat(resolver.cid(live + "/index.html", Caller.ANONYMOUS)).isEqualTo(page);
+        }
+    }
 }

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSource;
@@ -26,7 +28,6 @@ import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.dag.walk.DagWalker;
-import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 
@@ -34,9 +35,13 @@ import org.pinion.ipld.multiformats.Multihash;
 final class CarExport {
     private final BlockSource source;
     private final List<Cid> pathBlocks = new ArrayList<>();
-    private final VisitedCids written = new VisitedCids();
+    private final Supplier<Predicate<Cid>> firstVisits;
+    private final Predicate<Cid> isUnwritten;
 
-    CarExport(BlockSource source) {
+    /** {@code firstVisits} makes filters that accept each CID once. */
+    CarExport(BlockSource source, Supplier<Predicate<Cid>> firstVisits) {
+        this.firstVisits = firstVisits;
+        this.isUnwritten = firstVisits.get();
         this.source = source;
     }
 
@@ -66,7 +71,8 @@ final class CarExport {
     /** Without duplicates a block is written once whatever its CIDs are, as in Kubo's gateway. */
     private byte[] export(Cid cid, CarWriter car, boolean dups) throws IOException {
         byte[] data = source.get(cid);
-        if (cid.multihash().code() != Multihash.IDENTITY && (dups || written.add(Cid.v1(Cid.RAW, cid.multihash())))) {
+        if (cid.multihash().code() != Multihash.IDENTITY
+                && (dups || isUnwritten.test(Cid.v1(Cid.RAW, cid.multihash())))) {
             car.write(new Block(cid, data));
         }
         return data;
@@ -81,11 +87,12 @@ final class CarExport {
         return switch (format.scope()) {
             case "block" -> block(exporting, end);
             case "entity" -> entity(exporting, end, format);
-            default -> {
-                DagWalker walker = format.dups() ? new DagWalker(exporting, cid -> true) : new DagWalker(exporting);
-                yield walker.walkStepwise(end, (cid, data) -> {});
-            }
+            default -> new DagWalker(exporting, visits(format)).walkStepwise(end, (cid, data) -> {});
         };
+    }
+
+    private Predicate<Cid> visits(ResponseFormat format) {
+        return format.dups() ? cid -> true : firstVisits.get();
     }
 
     private StepwiseTask entity(BlockSource exporting, Cid end, ResponseFormat format) throws IOException {
@@ -94,7 +101,7 @@ final class CarExport {
         }
         UnixFsStat stat = new UnixFsReader(source).stat(end);
         if (stat.type() == UnixFsType.HAMT_SHARD) {
-            return new EntityWalk(exporting, format.dups()).shards(end);
+            return new EntityWalk(exporting, visits(format)).shards(end);
         }
         if (stat.type() == UnixFsType.DIRECTORY || stat.type() == UnixFsType.SYMLINK) {
             return block(exporting, end);
@@ -102,6 +109,6 @@ final class CarExport {
         long size = stat.fileBytes();
         long from = Math.max(0, format.from() < 0 ? size + format.from() : format.from());
         long to = Math.min(size - 1, format.to() < 0 ? size - 1 + format.to() : format.to());
-        return new EntityWalk(exporting, format.dups()).file(end, from, to + 1);
+        return new EntityWalk(exporting, visits(format)).file(end, from, to + 1);
     }
 }

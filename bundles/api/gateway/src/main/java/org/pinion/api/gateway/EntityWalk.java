@@ -16,6 +16,7 @@ package org.pinion.api.gateway;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
@@ -23,7 +24,6 @@ import org.pinion.ipld.dag.PbNode;
 import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
-import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -38,14 +38,12 @@ final class EntityWalk {
     private static final int MAX_DEPTH = 128;
 
     private final BlockSource blocks;
-    private final boolean repeat;
-    /** Roots of the subtrees that were read whole. */
-    private final VisitedCids visited = new VisitedCids();
+    private final Predicate<Cid> visits;
 
-    /** @param repeat whether a block is read as often as it occurs */
-    EntityWalk(BlockSource blocks, boolean repeat) {
+    /** {@code visits} decides, at each occurrence of a whole subtree, whether it is read. */
+    EntityWalk(BlockSource blocks, Predicate<Cid> visits) {
         this.blocks = blocks;
-        this.repeat = repeat;
+        this.visits = visits;
     }
 
     private record Piece(UnixFsNode message, List<PbLink> links) {}
@@ -73,7 +71,7 @@ final class EntityWalk {
             boolean whole = childFrom == 0 && childEnd == size;
             if (childFrom < childEnd) {
                 children.add(() -> {
-                    if (!repeat && whole && !visited.add(child)) {
+                    if (whole && !visits.test(child)) {
                         return StepwiseTask.NONE;
                     }
                     Piece below = read(child, depth + 1);
@@ -117,8 +115,8 @@ final class EntityWalk {
         int slotChars = Long.toHexString(shard.message().fanout() - 1).length();
         return StepwiseTask.sequence(shard.links().stream()
                 .filter(link -> link.name().length() <= slotChars)
-                .<StepwiseTask.Factory>map(link ->
-                        () -> repeat || visited.add(link.cid()) ? shards(link.cid(), depth + 1) : StepwiseTask.NONE)
+                .<StepwiseTask.Factory>map(
+                        link -> () -> visits.test(link.cid()) ? shards(link.cid(), depth + 1) : StepwiseTask.NONE)
                 .iterator());
     }
 

@@ -77,7 +77,7 @@ public final class GatewayApi implements HttpApi {
     private static final List<String> EXPOSED = List.of(
             "Content-Length", "Content-Range", "X-Chunked-Output", "X-Ipfs-Path", "X-Ipfs-Roots", "X-Stream-Output");
 
-    /** A request holds one of these threads until its first bytes are sent. Threads are started as they are needed. */
+    /** A request holds one of these threads until its content has been found. Threads are started as they are needed. */
     private static final int MAX_RUNNING = 256;
 
     private final HttpSettingsReader reader;
@@ -268,8 +268,7 @@ public final class GatewayApi implements HttpApi {
 
     private void run(Download download, GatewaySettings current) throws IOException {
         Exchange exchange = download.exchange();
-        RequestDeadline deadline =
-                RequestDeadline.perBlock(GatewayBlocks.BLOCK_TIMEOUT, executors).endingWith(exchange);
+        RequestDeadline deadline = download.watch(RequestDeadline.perBlock(GatewayBlocks.BLOCK_TIMEOUT, executors));
         handler.answer(download, RequestHost.of(exchange, settings.tls().isPresent()), current, deadline);
     }
 

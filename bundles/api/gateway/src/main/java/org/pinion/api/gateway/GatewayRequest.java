@@ -245,7 +245,7 @@ final class GatewayRequest {
 
     private void car() throws IOException {
         // A CAR includes the blocks of its path, so it has to read them.
-        CarExport export = new CarExport(format.scope().equals("all") ? blocks : reads.linked());
+        CarExport export = new CarExport(format.scope().equals("all") ? blocks : reads.linked(), download::firstVisits);
         resolved = lookup.walk(names, export::readPathBlock);
         Cid end = resolved.target();
         ContentResponse response = response("W/\"" + end + ".car."

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.RunningNode;
 import org.pinion.spi.exec.MemoryUse;
@@ -204,5 +205,26 @@ class SlowReadersTest {
 
         assertThat(next.readAllBytes()).isEqualTo(FILM);
         assertThatThrownBy(stalled::readAllBytes).hasMessageContaining("reset");
+    }
+
+    @Test
+    @Tag("slow")
+    void smallCommandsGetThroughBesideMoreStalledListingsThanThreads() throws Exception {
+        Cid endless = node.putFile("leaf");
+        for (int level = 0; level < 30; level++) {
+            endless = node.putDirectory(RunningNode.link("a", endless), RunningNode.link("b", endless));
+        }
+        // Long lines fill the sockets' buffers soon.
+        String listing = "POST /api/v0/refs?recursive=true&format=" + "x".repeat(3000) + "&arg=" + endless;
+        for (int i = 0; i < 350; i++) {
+            request(listing);
+        }
+        Await.until(
+                "the client has its share of the listings",
+                LIMIT,
+                () -> node.memory().reservations(MemoryUse.LISTING) == 72 ? "" : "it has not",
+                () -> "");
+
+        assertThat(node.call("cat?arg=" + node.putFile("small"))).isEqualTo("small");
     }
 }

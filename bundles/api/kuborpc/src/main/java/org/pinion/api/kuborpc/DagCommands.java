@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.CarArchive;
@@ -196,8 +197,8 @@ final class DagCommands {
                 call.download().keep(new BlockFetcher(node, call.deadline(), localOnly || call.flag("offline", false)));
         Cid root = PathArgument.resolve(call.path(call.arg("root")), blocks);
         blocks.get(root);
-        VisitedCids visited = new VisitedCids();
-        DagWalker walker = new DagWalker(blocks, cid -> visited.add(cid) && (!localOnly || isLocal(cid)));
+        Predicate<Cid> isNew = call.download().firstVisits();
+        DagWalker walker = new DagWalker(blocks, cid -> isNew.test(cid) && (!localOnly || isLocal(cid)));
         Reply.bytes(
                 call,
                 CarArchive.MEDIA_TYPE,

@@ -105,7 +105,7 @@ final class KuboCall {
         this.given = given;
         this.query = Stream.concat(given.stream(), exchange.request().query().getOrDefault("arg", List.of()).stream())
                 .toList();
-        this.deadline = deadline(option("timeout", ""), executors).endingWith(exchange);
+        this.deadline = download.watch(deadline(option("timeout", ""), executors));
     }
 
     Download download() {

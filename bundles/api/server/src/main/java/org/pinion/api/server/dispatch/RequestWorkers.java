@@ -22,8 +22,8 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  * connections and completes reads and writes while all of them are blocked. Any thread.
  */
 public final class RequestWorkers extends QueuedThreadPool {
-    /** More than the uploads and listings that the memory budget admits, so that other requests always find a thread. */
-    public static final int MAX_THREADS = 192;
+    /** More than the uploads, listings and lookups that the memory budget admits, so that other requests always find a thread. */
+    public static final int MAX_THREADS = 320;
 
     public static final int MAX_QUEUED = 4096;
 

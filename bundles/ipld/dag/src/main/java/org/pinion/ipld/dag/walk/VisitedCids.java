@@ -15,6 +15,7 @@ package org.pinion.ipld.dag.walk;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 
@@ -31,6 +32,17 @@ public final class VisitedCids {
     private int[] depths = {};
 
     private int size;
+    private final LongConsumer beforeGrowth;
+
+    /** An empty set, which takes 16 KiB. */
+    public VisitedCids() {
+        this(bytes -> {});
+    }
+
+    /** An empty set that reports the bytes by which it is about to grow. {@link #add} throws what the listener throws. */
+    public VisitedCids(LongConsumer beforeGrowth) {
+        this.beforeGrowth = beforeGrowth;
+    }
 
     /**
      * Adds a CID and returns whether it is new.
@@ -113,6 +125,7 @@ public final class VisitedCids {
     }
 
     private void grow() {
+        beforeGrowth.accept((long) table.length * Long.BYTES + (long) depths.length * Integer.BYTES);
         long[] larger = new long[table.length * 2];
         int[] moved = depths.length == 0 ? depths : new int[table.length];
         for (int i = 0; i < table.length; i += 2) {

@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Bytes that all connections of a host together may hold for readers that do not take them. The windows of the streams
- * bound each stream, this bounds their sum. Any thread.
+ * bound each stream, this bounds their sum. It is separate from the memory budget of transfers, because bytes within a
+ * granted window cannot be made to wait, and pings and the consensus arrive on the same connections. Any thread.
  */
 public final class ReceiveBudget {
     private final long maxBytes;
