@@ -55,7 +55,6 @@ final class SlowReaderWatch {
     private CompletableFuture<Void> write = CompletableFuture.completedFuture(null);
     private long blockedNanos;
     private long sentBytes;
-    private int blockedBytes;
 
     /** How long the current write may take; null until it has been checked once. */
     private @Nullable Duration patience;
@@ -85,12 +84,10 @@ final class SlowReaderWatch {
 
     /** Takes each write, and watches one that the socket has not accepted at once. */
     synchronized void writing(CompletableFuture<Void> pending, int bytes) {
+        sentBytes += bytes;
         if (pending.isDone()) {
-            sentBytes += bytes;
             return;
         }
-        sentBytes += blockedBytes;
-        blockedBytes = bytes;
         write = pending;
         blockedNanos = NanoTime.now();
         patience = null;
