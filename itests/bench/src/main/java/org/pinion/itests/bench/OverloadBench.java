@@ -81,7 +81,7 @@ final class OverloadBench {
                         CompletableFuture<Double> viewing =
                                 Bench.inThread(() -> view("beside uploads", peer, filmCid, film, BOTH));
                         while (!viewing.isDone() && peer.isRunning()) {
-                            outcomes.add(uploads.send(peer, UploadCrowd.Target.REST));
+                            outcomes.add(uploads.send(peer, UploadCrowd.Target.SOCKET));
                         }
                         viewing.join();
                     }

@@ -27,6 +27,10 @@ import org.pinion.itests.testkit.TestPeer;
 final class PeerWatch {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long PAUSE_MILLIS = 500;
+    private static final int QUARTERS = 4;
+
+    /** Memory has levelled off if the peak of the last quarter exceeds the earlier ones by no more than this factor. */
+    private static final double LEVEL = 1.02;
 
     private final List<TestPeer> peers;
     private final List<Double> pageSeconds = new ArrayList<>();
@@ -92,15 +96,31 @@ final class PeerWatch {
                 peers.stream().filter(peer -> !peer.isRunning()).count());
         table.row("    times that a peer counted as dead", "samples", missing);
         table.row("    small requests that failed", "samples", failed);
-        if (megabytes.size() > 1) {
-            int half = megabytes.size() / 2;
+        if (megabytes.size() >= QUARTERS) {
             table.row("    a page, median", "s", Bench.median(pageSeconds));
             table.row("    a page, slowest", "s", Collections.max(pageSeconds));
-            table.row("    largest VmRSS in the first half", "MiB", Collections.max(megabytes.subList(0, half)));
+            table.row("    pages before the slowest", "samples", pageSeconds.indexOf(Collections.max(pageSeconds)));
             table.row(
-                    "    largest VmRSS in the second half",
-                    "MiB",
-                    Collections.max(megabytes.subList(half, megabytes.size())));
+                    "    pages that took over a second",
+                    "%",
+                    100.0 * pageSeconds.stream().filter(time -> time > 1).count() / pageSeconds.size());
+            reportMemory(table);
         }
+    }
+
+    private void reportMemory(Table table) {
+        double earlier = 0;
+        double peak = 0;
+        for (int i = 0; i < QUARTERS; i++) {
+            earlier = Math.max(earlier, peak);
+            peak = Collections.max(
+                    megabytes.subList(megabytes.size() * i / QUARTERS, megabytes.size() * (i + 1) / QUARTERS));
+            table.row("    largest VmRSS in quarter " + (i + 1), "MiB", peak);
+        }
+        table.row(
+                "    memory " + (peak <= earlier * LEVEL ? "levels off" : "still grows")
+                        + ": last peak to earlier ones",
+                "%",
+                100 * peak / earlier);
     }
 }

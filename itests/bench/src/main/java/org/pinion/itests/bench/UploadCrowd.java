@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.itests.testkit.Program;
@@ -37,12 +38,14 @@ final class UploadCrowd {
     private static final Pattern REFUSAL = Pattern.compile("(?is)HTTP/1.1 503.*\\nRetry-After:");
     private static final Pattern FAILURE = Pattern.compile("(?i)error\"|\\nX-Stream-Error: *[^\\s]|failed: ");
 
-    /** Where the uploads go. All but ctl's are sent by curl, which does not try again. */
+    /** Where the uploads go. The first four are sent by curl. Only ctl tries again. */
     enum Target {
         REST("restapi", "/add"),
         NAME("restapi", "/names/crowd/content"),
         PROXY("ipfsproxy", "/api/v0/add"),
         RPC("kuborpc", "/api/v0/add"),
+        /** See {@link SocketUpload}. */
+        SOCKET("restapi", "/add"),
         CTL("restapi", "");
 
         private final String api;
@@ -72,9 +75,11 @@ final class UploadCrowd {
     Outcome send(TestPeer peer, Target target) throws IOException {
         String chunker = "size-" + ((256 << 10) - ++round);
         String query = target == Target.NAME ? "" : "?chunker=" + chunker;
-        List<String> outputs = target == Target.CTL
-                ? ctl(peer, chunker)
-                : curl(Machine.LOOPBACK.url(peer.port(target.api)) + target.path + query);
+        List<String> outputs = switch (target) {
+            case CTL -> inThreads(file -> ctl(peer, chunker, file));
+            case SOCKET -> inThreads(file -> SocketUpload.post(peer.port(target.api), target.path + query, file));
+            default -> curl(Machine.LOOPBACK.url(peer.port(target.api)) + target.path + query);
+        };
         Map<String, Path> stored = new HashMap<>();
         int toldToRetry = 0;
         List<String> failures = new ArrayList<>();
@@ -92,13 +97,15 @@ final class UploadCrowd {
         return new Outcome(stored, toldToRetry, failures);
     }
 
-    private List<String> ctl(TestPeer peer, String chunker) {
+    private static String ctl(TestPeer peer, String chunker, Path file) {
+        Program.Result result = peer.ctlWithin(LIMIT, "add", "-Q", "--chunker", chunker, file.toString());
+        return result.exitCode() == 0 ? result.out() : "failed: " + result.err();
+    }
+
+    private List<String> inThreads(Function<Path, String> upload) {
         Map<Path, String> outputs = new ConcurrentHashMap<>();
         files.stream()
-                .map(file -> Bench.inThread(() -> {
-                    Program.Result result = peer.ctlWithin(LIMIT, "add", "-Q", "--chunker", chunker, file.toString());
-                    outputs.put(file, result.exitCode() == 0 ? result.out() : "failed: " + result.err());
-                }))
+                .map(file -> Bench.inThread(() -> outputs.put(file, upload.apply(file))))
                 .toList()
                 .forEach(CompletableFuture::join);
         return files.stream().map(outputs::get).toList();
