@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
@@ -83,7 +84,23 @@ final class AddHolders {
 
     /** The copies that still take blocks, in the order of their chain. */
     List<Copy> receiving() {
-        return copies.stream().filter(Copy::isReceiving).toList();
+        List<Copy> receiving = new ArrayList<>(copies.size());
+        for (Copy copy : copies) {
+            if (copy.isReceiving()) {
+                receiving.add(copy);
+            }
+        }
+        return receiving;
+    }
+
+    /** Whether a copy that still takes blocks meets a condition. It runs several times for each block, so it builds no stream. */
+    boolean anyReceiving(Predicate<Copy> condition) {
+        for (Copy copy : copies) {
+            if (copy.isReceiving() && condition.test(copy)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     List<PeerId> receivers() {
@@ -191,7 +208,7 @@ final class AddHolders {
      * @param when words that say at which point of the add they failed
      */
     void requireReceiver(String when) {
-        if (copies.stream().noneMatch(Copy::isReceiving)) {
+        if (receiving().isEmpty()) {
             copies.forEach(this::recordFailure);
             throw new ClusterException(
                     failures.values().iterator().next().code(),

@@ -104,7 +104,12 @@ final class Copy {
 
     /** Whether the peer is busy, and has to be awaited before the next block. */
     boolean needsCheckpoint() {
-        return open.stream().anyMatch(ResendableStream::needsCheckpoint);
+        for (ResendableStream stream : open) {
+            if (stream.needsCheckpoint()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** After {@link #end}, whether blocks are known to need another attempt. */

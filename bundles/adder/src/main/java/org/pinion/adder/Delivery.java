@@ -125,7 +125,7 @@ final class Delivery implements BlockSink, AutoCloseable {
         if (!kept.fits(block)) {
             endReplacements();
         }
-        if (!having.containsAll(receivers())) {
+        if (holders.anyReceiving(copy -> !having.contains(copy.peer()))) {
             leases.sent(block);
         }
         try {
@@ -150,8 +150,10 @@ final class Delivery implements BlockSink, AutoCloseable {
     }
 
     private boolean isNew(NodeWithMeta block) {
-        if (recent.stream().anyMatch(earlier -> earlier.cid().equals(block.cid()))) {
-            return false;
+        for (NodeWithMeta earlier : recent) {
+            if (earlier.cid().equals(block.cid())) {
+                return false;
+            }
         }
         if (recent.size() == RECENT_BLOCKS) {
             recent.removeFirst();
@@ -182,8 +184,7 @@ final class Delivery implements BlockSink, AutoCloseable {
     }
 
     private void stream(NodeWithMeta block, Set<PeerId> having) throws InterruptedException {
-        List<Copy> copies = holders.receiving();
-        if (copies.stream().allMatch(copy -> having.contains(copy.peer()))) {
+        if (!holders.anyReceiving(copy -> !having.contains(copy.peer()))) {
             return;
         }
         boolean isChained = redundantBytes <= MAX_REDUNDANT_BYTES;
@@ -192,8 +193,8 @@ final class Delivery implements BlockSink, AutoCloseable {
             holders.openPushes(isChained);
         }
         boolean toWholeChain =
-                isChained && copies.stream().anyMatch(copy -> copy.isPushed() && !having.contains(copy.peer()));
-        for (Copy copy : copies) {
+                isChained && holders.anyReceiving(copy -> copy.isPushed() && !having.contains(copy.peer()));
+        for (Copy copy : holders.receiving()) {
             if (!having.contains(copy.peer())) {
                 copy.put(block);
             } else if (toWholeChain && copy.isPushed()) {
@@ -201,7 +202,7 @@ final class Delivery implements BlockSink, AutoCloseable {
                 copy.put(block);
             }
         }
-        if (copies.stream().anyMatch(Copy::needsCheckpoint) || (isChained && redundantBytes > MAX_REDUNDANT_BYTES)) {
+        if (holders.anyReceiving(Copy::needsCheckpoint) || (isChained && redundantBytes > MAX_REDUNDANT_BYTES)) {
             checkpoint();
         }
         holders.requireReceiver(LATE_FAILURE);
