@@ -64,7 +64,7 @@ public record LocalFile(
             return new ByteArrayInputStream(linkTarget.getBytes(StandardCharsets.UTF_8));
         }
         try {
-            return new FilterInputStream(InputFiles.open(file)) {
+            return new FilterInputStream(stat.isRegularFile() ? Files.newInputStream(file) : InputFiles.open(file)) {
                 @Override
                 public int read() throws IOException {
                     return checked(in.read());
