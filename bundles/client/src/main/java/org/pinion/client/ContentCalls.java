@@ -57,7 +57,7 @@ public final class ContentCalls {
         FoundBlocks found = supported(
                 "look up blocks",
                 "upload all of the content",
-                () -> http.post("/add/lookup", BlockLookupJson.write(request), BlockLookupJson::read));
+                () -> new DocumentCalls(http).post("/add/lookup", request, FoundBlocks.class));
         int asked = request.blocks().size();
         if (found.blocks().size() > asked || found.blocks().isEmpty() != (asked == 0)) {
             throw new ApiException(

@@ -29,8 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pinion.json.document.Documents;
-import org.pinion.json.model.content.FoundBlocks;
 
 /**
  * The run behind the class archive: the start script calls it in the background at the first use, with the virtual machine
@@ -136,14 +134,7 @@ public final class TrainingRun {
             Files.delete(large);
             Files.delete(directory);
         }
-        mapDocument();
         System.exit(0);
-    }
-
-    /** Loads the classes of Jackson's databind, for the commands that send and receive documents. */
-    private static void mapDocument() {
-        FoundBlocks document = new FoundBlocks(List.of(new FoundBlocks.Result(true, List.of())), List.of());
-        var unused = Documents.fromMap(Documents.toMap(document), FoundBlocks.class);
     }
 
     private static void serve(ServerSocket server) {
