@@ -32,6 +32,7 @@ import org.pinion.itests.testkit.TestPeer;
 /** Many clients that each upload a file of their own to one peer, all at the same time. */
 final class UploadCrowd {
     private static final int MEGABYTES = 10;
+    private static final int SOCKET_SIZES = 3;
     private static final Duration LIMIT = Duration.ofMinutes(30);
     private static final Pattern CID = Pattern.compile("\\b(Qm[1-9A-Za-z]{44}|bafy[2-7a-z]{55})\\b");
 
@@ -71,9 +72,10 @@ final class UploadCrowd {
         }
     }
 
-    /** Each call cuts the files into blocks of another size, so that the peers have none of them. */
+    /** Each call cuts the files into blocks of another size, so that the peers have none of them. The sizes of {@code SOCKET} repeat, which bounds the disk space of a long run. */
     Outcome send(TestPeer peer, Target target) throws IOException {
-        String chunker = "size-" + ((256 << 10) - ++round);
+        round++;
+        String chunker = "size-" + (target == Target.SOCKET ? (255 << 10) - round % SOCKET_SIZES : (256 << 10) - round);
         String query = target == Target.NAME ? "" : "?chunker=" + chunker;
         List<String> outputs = switch (target) {
             case CTL -> inThreads(file -> ctl(peer, chunker, file));
