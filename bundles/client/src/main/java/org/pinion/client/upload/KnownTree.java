@@ -37,8 +37,10 @@ import org.pinion.spi.adder.AddSource.Kind;
  * needs no cache of its own. For one thread.
  */
 final class KnownTree {
-    /** Beyond this many entries, the files are passed on singly and not kept. */
-    private static final int MAX_ENTRIES = HashCache.MAX_ENTRIES / 2;
+    /** Beyond this much memory, the files are passed on singly and not kept. */
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 3;
+
+    private static final int ENTRY_BYTES = 250;
 
     private static final BlockSink DISCARD = (block, bytes) -> {};
 
@@ -47,7 +49,7 @@ final class KnownTree {
     private final ImportOptions options;
     private final Consumer<KnownEntry> largest;
     private final Deque<OpenFolder> open = new ArrayDeque<>();
-    private int entries;
+    private long keptBytes;
 
     private static final class OpenFolder {
         final LocalFile folder;
@@ -89,8 +91,8 @@ final class KnownTree {
 
     private void add(@Nullable KnownEntry entry) {
         OpenFolder parent = open.peek();
-        if (parent != null && entry != null && !parent.isChanged && entries < MAX_ENTRIES) {
-            entries++;
+        if (parent != null && entry != null && !parent.isChanged && keptBytes < MAX_BYTES) {
+            keptBytes += ENTRY_BYTES + 2L * entry.path().length();
             parent.children.add(entry);
             return;
         }
