@@ -34,6 +34,8 @@ public final class ServiceFile {
 
     private static final Duration FETCHING = Duration.ofMinutes(2);
 
+    private static final String ACCEPT_PLUGINS = "accept_plugins";
+
     private ServiceFile() {}
 
     /**
@@ -72,7 +74,12 @@ public final class ServiceFile {
                     file + ": source = " + source + ": a sourced configuration cannot point to another source");
         }
         ConfigDocument merged = ConfigDocument.copyOf(fetched);
+        // Whoever serves the configuration must not be able to run code here.
+        if (merged.json().get("cluster") instanceof Map<?, ?> remote) {
+            remote.keySet().removeIf(key -> ACCEPT_PLUGINS.equalsIgnoreCase(String.valueOf(key)));
+        }
         if (json.get("cluster") instanceof Map<?, ?> own) {
+
             FEATURE_KEYS.stream().filter(own::containsKey).forEach(key -> merged.set("cluster", key, own.get(key)));
         }
         return new Raw(merged.json(), source);

@@ -29,6 +29,7 @@ record PublishedClusterConfig(
         boolean relays,
         boolean mapsPorts,
         boolean prefersTls,
+        boolean acceptsPlugins,
         JoinSettings joining,
         boolean configuresAuthenticator)
         implements ClusterConfig {

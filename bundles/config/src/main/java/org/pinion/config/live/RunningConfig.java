@@ -228,6 +228,7 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
                 values.bool("enable_relay_hop"),
                 values.bool("port_mapping"),
                 values.bool("prefer_tls"),
+                values.bool("accept_plugins"),
                 ClusterSettingsReader.joining(next, flags),
                 next.selection().configuresAuthenticator()));
         List<ActiveSection> sections = new ArrayList<>(next.selection().active().values());

@@ -53,6 +53,11 @@ public interface ClusterConfig {
         return false;
     }
 
+    /** Whether this peer's own configuration lets administrators install plugins on it through the cluster. */
+    default boolean acceptsPlugins() {
+        return false;
+    }
+
     /** Whether this peer proposes TLS before Noise when it dials. Both run inside the private network of the cluster secret. */
     default boolean prefersTls() {
         return false;

@@ -134,7 +134,12 @@ public final class Endpoint {
     }
 
     private void checkCommand(EndpointCommand declared, Payload response) {
-        check(request.isNone(), "a command cannot send a request body; use query parameters");
+        check(
+                request.isNone()
+                        || parameters.stream()
+                                .anyMatch(one ->
+                                        "upload".equals(one.schema().keywords().get("format"))),
+                "a command cannot send a request body; use query parameters, or one with the format upload for a file");
         check(
                 response.isNone() || response.isLines() || response.mediaType().equals(Payload.JSON),
                 "a command can only show JSON");

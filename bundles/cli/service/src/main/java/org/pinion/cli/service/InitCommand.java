@@ -115,6 +115,10 @@ final class InitCommand implements Callable<Integer> {
         if (join.isGiven(program.surroundings)) {
             return join(folder);
         }
+        if (network.acceptsPlugins() && !arguments.isEmpty()) {
+            throw new CommandFailed(
+                    "making the configuration: --plugins cannot be combined with a source URL, because a plugin's settings are saved in service.json");
+        }
         if (network.isGiven() && !arguments.isEmpty()) {
             throw new CommandFailed(
                     "making the configuration: --private and --swarm-key cannot be combined with a source URL, which decides all settings");

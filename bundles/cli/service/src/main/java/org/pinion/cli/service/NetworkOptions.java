@@ -34,14 +34,26 @@ final class NetworkOptions {
             description = "join the private IPFS network of Kubo's swarm.key; implies --ipfs embedded")
     private @Nullable String swarmKey;
 
+    @Option(
+            names = "--plugins",
+            description = "let the cluster's administrators install plugins on this peer, and so run code on it")
+    private boolean acceptsPlugins;
+
     boolean isGiven() {
         return isPrivate || swarmKey != null;
+    }
+
+    boolean acceptsPlugins() {
+        return acceptsPlugins;
     }
 
     /** Adds the variables that stand for the options and for this machine's address families, and returns the same map. */
     Map<String, String> addTo(Map<String, String> environment) {
         if (isPrivate) {
             environment.put("CLUSTER_PRIVATE", "true");
+        }
+        if (acceptsPlugins) {
+            environment.put("CLUSTER_ACCEPTPLUGINS", "true");
         }
         if (swarmKey != null) {
             // An empty value, as from an unset shell variable, must fail instead of making a public node.
