@@ -51,6 +51,7 @@
     <module>bundles/maintenance/trash</module>
     <module>bundles/maintenance/failures</module>
     <module>bundles/policy</module>
+    <module>bundles/plugins</module>
     <module>bundles/invitations</module>
     <module>bundles/access/users</module>
     <module>bundles/access/oidc</module>

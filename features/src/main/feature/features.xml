@@ -347,6 +347,13 @@
     <feature>pinion-cluster</feature>
     <bundle start-level="75">mvn:org.pinion/org.pinion.policy/${project.version}</bundle>
   </feature>
+  <feature name="pinion-plugins" description="Installs plugins and swaps components on all peers, one at a time" version="${project.version}">
+    <details>Also uses, if installed: pinion-access-audit</details>
+    <feature>pinion-cluster</feature>
+    <feature>pinion-adder</feature>
+    <feature>pinion-access-keyring</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.plugins/${project.version}</bundle>
+  </feature>
   <feature name="pinion-invitations" description="Invitations with which a new peer joins the cluster" version="${project.version}">
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
@@ -562,7 +569,8 @@
     <feature>pinion-observations-tracing</feature>
     <feature>pinion-webhooks</feature>
   </feature>
-  <feature name="pinion-administration" description="Group: the cluster policy, invitations, secret rotation, denylists and ACME certificates" version="${project.version}">
+  <feature name="pinion-administration" description="Group: the cluster policy, invitations, secret rotation, plugins, denylists and ACME certificates" version="${project.version}">
+    <feature>pinion-plugins</feature>
     <feature>pinion-policy</feature>
     <feature>pinion-invitations</feature>
     <feature>pinion-access-keyring</feature>

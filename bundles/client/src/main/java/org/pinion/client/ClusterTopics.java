@@ -101,6 +101,11 @@ public abstract class ClusterTopics {
         return new ShareCalls(documents());
     }
 
+    /** Installs plugins and swaps components on all members. */
+    public final RolloutCalls plugins() {
+        return new RolloutCalls(documents());
+    }
+
     /** Manages the receivers of events. */
     public final WebhookCalls webhooks() {
         return new WebhookCalls(documents());

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.pinion.client.http.StreamedBody;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.Documents;
@@ -43,6 +44,8 @@ final class DocumentRequest {
     private final String route;
     private final String path;
     private QueryString query = QueryString.EMPTY;
+
+    private byte @Nullable [] content;
 
     DocumentRequest(HttpTransport http, String method, String route, Object... variables) {
         this.http = http;
@@ -73,6 +76,12 @@ final class DocumentRequest {
     /** See {@link QueryString#with(String, Object)}. */
     DocumentRequest with(String name, Object value) {
         query = query.with(name, value);
+        return this;
+    }
+
+    /** Sets the body of a request whose response is a stream. */
+    DocumentRequest withBody(byte[] bytes) {
+        content = bytes;
         return this;
     }
 
@@ -113,7 +122,7 @@ final class DocumentRequest {
 
     /** The lines of a stream, or the items of an array. */
     <T extends Record & Document> Cursor<T> cursor(Class<T> row) {
-        return exchange(target -> http.stream(method, target, in -> in.document(row)));
+        return exchange(target -> http.stream(method, target, content, in -> in.document(row)));
     }
 
     <T extends Record & Document> List<T> list(Class<T> row) {

@@ -117,7 +117,11 @@ final class HttpTransport implements AutoCloseable {
 
     /** Every document of a stream, or every item of an array, as it is asked for. */
     <T> Cursor<T> stream(String method, String target, DocumentCursor.Reader<T> reader) {
-        return new DocumentCursor<>(exchange(method, target, null), reader, null);
+        return stream(method, target, null, reader);
+    }
+
+    <T> Cursor<T> stream(String method, String target, byte @Nullable [] content, DocumentCursor.Reader<T> reader) {
+        return new DocumentCursor<>(exchange(method, target, content), reader, null);
     }
 
     /** The lines of an answer as text, some at a time. */

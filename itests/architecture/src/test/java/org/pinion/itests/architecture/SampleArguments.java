@@ -77,11 +77,17 @@ record SampleArguments(boolean allOptions) {
     /** The strings for the methods that take only certain ones, by a pattern of class and name. */
     private static final Map<String, List<String>> TEXTS = Map.of(
             "ClusterClient.(pin|unpin)|PinEditCalls.(replace|merge)",
-                    List.of("/ipfs/" + CID, "/ipns/example.org", "/ipld/" + CID),
-            "ClusterClient.restoreRecords", List.of("0a"),
-            "AuditQuery.withResult", List.of("refused"),
-            "FailureQuery.withReason", List.of("not-found"),
-            "WebhookCalls.create", List.of("pin.failed"));
+            List.of("/ipfs/" + CID, "/ipns/example.org", "/ipld/" + CID),
+            "ClusterClient.restoreRecords",
+            List.of("0a"),
+            "RolloutCalls.swap",
+            List.of("monitor"),
+            "AuditQuery.withResult",
+            List.of("refused"),
+            "FailureQuery.withReason",
+            List.of("not-found"),
+            "WebhookCalls.create",
+            List.of("pin.failed"));
 
     private static final Map<Class<?>, Object> VALUES = Map.ofEntries(
             Map.entry(int.class, 2),
@@ -172,6 +178,9 @@ record SampleArguments(boolean allOptions) {
         if (type == List.class || type == Set.class) {
             Object item = value(((ParameterizedType) generic).getActualTypeArguments()[0], text);
             return type == List.class ? List.of(item, item) : Set.of(item);
+        }
+        if (type == byte[].class) {
+            return new byte[1];
         }
         if (type.isArray()) {
             Object[] items = (Object[]) Array.newInstance(type.componentType(), allOptions ? 2 : 0);

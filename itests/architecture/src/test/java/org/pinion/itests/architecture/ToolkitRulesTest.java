@@ -29,6 +29,7 @@ class ToolkitRulesTest {
                     "webhooks",
                     "denylist",
                     "invitations",
+                    "plugins",
                     "api.acme",
                     "api.content",
                     "api.gateway")

@@ -47,6 +47,8 @@ final class PinStorm implements AutoCloseable {
     private static final AtomicInteger STORMS = new AtomicInteger();
 
     private final int port;
+    private final String token;
+    private final Duration pause;
     private final boolean mayBreak;
     private final int storm = STORMS.incrementAndGet();
     private final AtomicInteger next = new AtomicInteger();
@@ -69,6 +71,13 @@ final class PinStorm implements AutoCloseable {
      * @param mayBreak whether connections may be refused and cut, because the API itself is away
      */
     PinStorm(int port, boolean mayBreak) {
+        this(port, mayBreak, "", Duration.ofNanos(PAUSE_NANOS));
+    }
+
+    /** The same with a bearer token, unless that is empty, and with another pause after each pin until it is finished. */
+    PinStorm(int port, boolean mayBreak, String token, Duration pause) {
+        this.pause = pause;
+        this.token = token;
         this.port = port;
         this.mayBreak = mayBreak;
         for (int i = 0; i < CLIENTS; i++) {
@@ -88,19 +97,21 @@ final class PinStorm implements AutoCloseable {
             }
             int millis = (int) ((System.nanoTime() - begin) / 1_000_000);
             longestMillis.accumulateAndGet(millis, Math::max);
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(enough ? PAUSE_NANOS : pause.toNanos());
         }
     }
 
     /** One try; true when there is nothing more to try. */
     private boolean isDone(String cid, long begin) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(
                         "http://127.0.0.1:" + port + "/pins/" + cid + "?replication-min=1&replication-max=1"))
                 .POST(HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofSeconds(30))
-                .build();
+                .timeout(Duration.ofSeconds(30));
+        if (!token.isEmpty()) {
+            request.header("Authorization", "Bearer " + token);
+        }
         try {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
             if (answer.statusCode() == 200 && answer.body().contains("\"cid\":\"" + cid + "\"")) {
                 acknowledged.add(cid);
                 return true;

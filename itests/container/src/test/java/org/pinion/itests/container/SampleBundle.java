@@ -42,7 +42,7 @@ record SampleBundle(String name, String className) {
         return Files.move(hidden, deploy.resolve(name + ".jar"), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private void build(Path classes, Path jar) throws Exception {
+    void build(Path classes, Path jar) throws Exception {
         String classPath = System.getProperty("java.class.path");
         int code = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", "-d", classes.toString(), "-cp", classPath, source().toString());

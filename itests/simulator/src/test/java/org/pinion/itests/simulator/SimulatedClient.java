@@ -76,7 +76,7 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
 
     /** As a line of {@code pin add --file}. */
     public void pinFromList(Pin pin) {
-        ListLines.pin(peer.process().parts, peer::now, exchange(), pin);
+        ListLines.pin(peer.process().parts, peer::now, exchange(new byte[0]), pin);
     }
 
     public Pin unpin(Cid cid) {
@@ -164,6 +164,11 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
 
     /** Calls an endpoint with parameters of the form {@code name=value}, which are also its body. */
     public Object call(String operation, String... parameters) {
+        return call(operation, new byte[0], parameters);
+    }
+
+    /** The same with bytes as the body. */
+    public Object call(String operation, byte[] body, String... parameters) {
         Endpoint endpoint = peer.process().all(EndpointProvider.class).stream()
                 .flatMap(provider -> provider.endpoints().stream())
                 .filter(one -> one.name().equals(operation))
@@ -193,7 +198,7 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
                                     "body",
                                     none -> values,
                                     "exchange",
-                                    none -> exchange()))));
+                                    none -> exchange(body)))));
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -210,7 +215,7 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
         return response instanceof Document ? Documents.toMap((Record) response) : response;
     }
 
-    private Exchange exchange() {
+    private Exchange exchange(byte[] body) {
         Exchange.Request request = new Exchange.Request("POST", "/", Map.of(), Map.of(), Map.of(), "/", remote);
         return stub(
                 Exchange.class,
@@ -221,6 +226,8 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
                         none -> request,
                         "auditTarget",
                         target -> null,
+                        "body",
+                        none -> new ByteArrayInputStream(body),
                         "onStop",
                         task -> null));
     }

@@ -13,6 +13,7 @@
  */
 package org.pinion.client.catalogue;
 
+import java.nio.file.Path;
 import java.util.List;
 import org.pinion.client.GoTime;
 import org.pinion.client.catalogue.Command.Argument;
@@ -32,6 +33,11 @@ record CommandParameter(Parameter declared) {
 
     boolean isConfirmation() {
         return keyword("format").equals("confirmation");
+    }
+
+    /** Whether its value is a local file, whose name is sent as the parameter and whose bytes are the body. */
+    boolean isUpload() {
+        return keyword("format").equals("upload");
     }
 
     Argument argument() {
@@ -70,6 +76,7 @@ record CommandParameter(Parameter declared) {
             // The endpoint resolves references, but a path variable cannot carry the slashes of a path or a URL.
             case "cid" ->
                 declared.location() == Parameter.Location.PATH ? call.cid(typed).toString() : typed;
+            case "upload" -> String.valueOf(Path.of(typed).getFileName());
             case "duration" -> {
                 GoTime.duration(typed);
                 yield typed;

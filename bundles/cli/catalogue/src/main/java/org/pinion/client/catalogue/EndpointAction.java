@@ -17,6 +17,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +41,7 @@ final class EndpointAction implements Command.Action<ClientRun> {
     private static final Set<String> RESERVED = Set.of("help", "h", "encoding", "enc");
 
     private static final int MAX_ROW_BYTES = 16 << 20;
+    private static final int MAX_UPLOAD_BYTES = 64 << 20;
 
     private final ContributedCommand declared;
     private final BiConsumer<ClientRun, List<String>> beforeRequest;
@@ -93,11 +97,44 @@ final class EndpointAction implements Command.Action<ClientRun> {
                         .map(given -> given.getKey().name())
                         .toList());
         // Flushing before each read shows the rows of a slow stream as they arrive.
-        try (JsonRows rows =
-                new JsonRows(request(call, target), !call.encoding().isJson(), MAX_ROW_BYTES, call.output()::flush)) {
+        try (JsonRows rows = new JsonRows(
+                request(call, target, values), !call.encoding().isJson(), MAX_ROW_BYTES, call.output()::flush)) {
             new RowPrinter(declared.form(), call).print(rows);
         } catch (IOException e) {
             throw JsonRows.unusable(declared.method() + " " + declared.path(), e);
+        }
+    }
+
+    private InputStream request(ClientRun call, String target, Map<CommandParameter, List<String>> values) {
+        return values.entrySet().stream()
+                .filter(given -> given.getKey().isUpload())
+                .flatMap(given -> given.getValue().stream())
+                .findFirst()
+                .map(file -> call.client().request(declared.method(), target, read(Path.of(file), call)))
+                .orElseGet(() -> request(call, target));
+    }
+
+    private static byte[] read(Path file, ClientRun call) {
+        String doing = "reading " + file;
+        try {
+            if (!Files.isRegularFile(file)) {
+                throw call.wrong(
+                        doing,
+                        file
+                                + (Files.exists(file)
+                                        ? " is not a file"
+                                        : ": no such file" + call.surroundings().where()));
+            }
+            if (Files.size(file) > MAX_UPLOAD_BYTES) {
+                throw call.wrong(
+                        doing,
+                        file + " has " + Files.size(file) + " bytes, and this command sends at most "
+                                + (MAX_UPLOAD_BYTES >> 20) + " MiB");
+            }
+            return Files.readAllBytes(file);
+        } catch (IOException e) {
+            throw call.failed(
+                    doing, e instanceof AccessDeniedException ? file + ": permission denied" : e.getMessage());
         }
     }
 

@@ -65,7 +65,9 @@ public enum Source {
     /** Folders of the peer's disks. */
     DISK,
     /** IDs of share links. */
-    SHARE;
+    SHARE,
+    /** The names of the plugins. */
+    PLUGIN;
 
     /** The source of an option's values. An option without a format has the source that is usual for its name. */
     public static Source of(Option option) {
@@ -93,6 +95,7 @@ public enum Source {
         return switch (format) {
             case "reference" -> CID;
             case "peers" -> PEER;
+            case "upload" -> FILE;
             default -> NONE;
         };
     }

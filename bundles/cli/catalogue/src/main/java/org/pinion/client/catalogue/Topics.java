@@ -36,7 +36,7 @@ public final class Topics {
 
     private static final List<Task> TASKS = List.of(
             task("Sign-in", "login logout contexts whoami"),
-            task("Cluster", "overview id peers invitations config secrets follower-template version"),
+            task("Cluster", "overview id peers invitations config plugins secrets follower-template version"),
             task("Content", "add ls cat get share pin status versions trash import denylist"),
             task("Publishing", "publish names follows"),
             task("User", "users tokens quotas requests audit"),
@@ -63,6 +63,7 @@ public final class Topics {
             entry("peers", "Adds, lists and removes peers"),
             entry("pin", "Pins, unpins and lists items of the shared pin set"),
             entry("placement", "Checks that copies follow their placement rules"),
+            entry("plugins", "Installs bundles and KAR files on all peers"),
             entry("quotas", "Limits what each user stores"),
             entry("rebalance", "Moves copies to emptier peers"),
             entry("records", "Inspects the replicated tables"),

@@ -66,7 +66,8 @@ final class ConfigCommands {
                         Requests that come meanwhile wait. service.json stays as it is until cluster:config-save.
                         """,
                         List.of(Example.of("{} pintracker map", "another implementation in the place of a component")),
-                        List.of(),
+                        List.of(Option.flag(
+                                "swap on all members, one at a time, as cluster:peers-swap does", "cluster")),
                         ConfigCommands::swap),
                 new Command<>(
                         "config-show",
@@ -129,6 +130,16 @@ final class ConfigCommands {
         LiveConfig config = call.service(LiveConfig.class);
         String type = call.argument(0);
         String implementation = call.argument(1);
+        if (call.flag("cluster")) {
+            call.client()
+                    .plugins()
+                    .swap(
+                            type.replace("_", ""),
+                            implementation,
+                            false,
+                            line -> call.print(TextRenderer.lines(List.of(line.message()))));
+            return;
+        }
         call.print(
                 ConfigAudit.recorded(call, "Swap", type + "=" + implementation, () -> config.swap(type, implementation))
                         + "\n");

@@ -108,6 +108,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'privacy-differs': {title: 'A member is less private than the cluster'},
   'secret-differs': {title: 'The cluster secret differs on PEER'},
   'cluster-differs': {title: 'Another cluster is configured on PEER'},
+  'plugin-not-installed': {title: 'A plugin could not be installed on PEER', link: ['Components', '#/system/components']},
   'policy-not-applied': {title: 'The cluster policy is not in force on PEER', link: POLICY},
   'settings-differ': {title: 'Settings differ on PEER', link: POLICY},
   'not-joined': {title: 'PEER has not joined the cluster'},

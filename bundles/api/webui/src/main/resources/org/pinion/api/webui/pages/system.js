@@ -41,7 +41,7 @@ function componentRows(rows, mayChange, refresh) {
   const inUse = rows.find((row) => row.state === 'active');
   return rows.toSorted((a, b) => ORDER[a.state] - ORDER[b.state]).map((row, index) => h('tr', {'data-state': row.state, 'data-key': `${row.type} ${row.implementation}`},
       h('td', {class: 'type'}, index === 0 ? row.type : h('span', {class: 'unseen'}, row.type)),
-      h('td', {class: 'main'}, h('b', null, row.implementation), row.reason && row.state !== 'off' && h('p', {class: KINDS[row.state] === 'good' ? 'quiet' : 'error'}, row.reason)),
+      h('td', {class: 'main'}, h('b', null, row.implementation), row.bundle && h('div', {class: 'quiet break'}, row.bundle), row.reason && row.state !== 'off' && h('p', {class: KINDS[row.state] === 'good' ? 'quiet' : 'error'}, row.reason)),
       h('td', {class: 'state'}, h('span', {class: 'badge', 'data-kind': KINDS[row.state] ?? 'idle'}, row.state === 'active' ? 'in use' : row.state)),
       h('td', {class: 'when'}, row.state === 'active' ? ago(row.since) : ''),
       mayChange && h('td', {class: 'do'}, SWAPPABLE.has(row.type) && row.state === 'off' && inUse && swapButton(row, inUse.implementation, refresh))));

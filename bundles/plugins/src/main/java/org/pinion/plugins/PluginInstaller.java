@@ -1,0 +1,227 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.plugins;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pinion.plugins.PluginReceipt.Installation;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.cluster.Components;
+import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.Deployments;
+import org.pinion.toolkit.internal.Deployments.Deployment;
+
+/** Brings this peer's deployed files and settings in line with an installation. Each call is safe to repeat; one thread at a time makes changes. */
+final class PluginInstaller {
+    private static final List<String> EXTENSIONS = List.of("jar", "kar");
+
+    /** The types whose components run side by side, so that switching one on replaces nothing. */
+    private static final Set<String> ADDITIVE_TYPES =
+            Set.of("api", "informer", "access", "maintenance", "names", "observations");
+
+    private final PluginFolder folder;
+    private final ReadinessCheck readiness;
+    private final Part<Deployments> deployments;
+    private final Part<Components> components;
+    private final Part<LiveConfig> config;
+
+    PluginInstaller(PluginFolder folder, ReadinessCheck readiness, Parts parts) {
+        this.folder = folder;
+        this.readiness = readiness;
+        deployments = parts.of(Deployments.class);
+        components = parts.of(Components.class);
+        config = parts.of(LiveConfig.class);
+    }
+
+    private static String fileName(String name, String extension) {
+        return "cluster-" + name + "." + extension;
+    }
+
+    Optional<Deployment> deployment(String name) {
+        return deployments.get().list().stream()
+                .filter(one ->
+                        EXTENSIONS.stream().anyMatch(extension -> one.file().equals(fileName(name, extension))))
+                .findFirst();
+    }
+
+    private List<Components.Row> componentsOf(String name) {
+        List<Long> bundles = deployment(name).map(Deployment::bundleIds).orElse(List.of());
+        return components.get().list().stream()
+                .filter(row -> bundles.contains(row.bundleId()))
+                .toList();
+    }
+
+    /** Why removing a plugin would leave the peer without a component that it needs; empty if it would not. */
+    Optional<String> whyNeeded(String name) {
+        return componentsOf(name).stream()
+                .filter(row -> RollingSwap.TYPES.contains(row.type()) && RollingSwap.isInUse(row))
+                .map(row -> "its " + row.type() + " " + row.implementation()
+                        + " is in use; replace that with \"peers swap --save\" first")
+                .findFirst();
+    }
+
+    /** Installs, or uninstalls for null. A {@link ClusterException} leaves the peer in between. */
+    void change(String name, @Nullable Installation wanted, boolean hasFile) {
+        Map<String, String> values =
+                wanted == null ? Map.of() : wanted.settings().values();
+        // The schema that is still installed knows the keys that go.
+        unassign(name, key -> wanted == null || (!isSection(key) && !values.containsKey(key)));
+        for (String extension : EXTENSIONS) {
+            if (wanted == null || !extension.equals(wanted.release().extension())) {
+                deployments.get().undeploy(fileName(name, extension), ReadinessCheck.TIMEOUT);
+            }
+        }
+        if (wanted == null) {
+            return;
+        }
+        if (!hasFile) {
+            // A component may fail only for want of its settings, so the result counts once it has them.
+            Deployment deployed = deployments
+                    .get()
+                    .deploy(
+                            fileName(name, wanted.release().extension()),
+                            folder.fetch(name, wanted.release()),
+                            ReadinessCheck.TIMEOUT);
+            if (deployed.state() != Deployments.State.ACTIVE
+                    && (values.isEmpty() || sectionsOf(componentsOf(name)).isEmpty())) {
+                throw failed(deployed.reason());
+            }
+        }
+        configure(name, values);
+        readiness.await(() -> awaited(name));
+    }
+
+    private static boolean isSection(String name) {
+        return name.indexOf('.') == name.lastIndexOf('.');
+    }
+
+    private static Map<String, Components.Row> sectionsOf(List<Components.Row> rows) {
+        Map<String, Components.Row> sections = new TreeMap<>();
+        for (Components.Row row : rows) {
+            String type = Map.of("pintracker", "pin_tracker", "ipfsconnector", "ipfs_connector")
+                    .getOrDefault(row.type(), row.type());
+            if (!type.equals("bundle") && !row.implementation().contains(".")) {
+                sections.put(type + "." + row.implementation(), row);
+            }
+        }
+        return sections;
+    }
+
+    private void configure(String name, Map<String, String> values) {
+        Map<String, Components.Row> sections = sectionsOf(componentsOf(name));
+        for (String key : values.keySet()) {
+            if (!sections.containsKey(PluginSettings.sectionOf(key))) {
+                throw failed(key + " is not a setting of the plugin, whose sections are " + sections.keySet()
+                        + "; drop it with --set " + key + "=null");
+            }
+        }
+        unassign(name, key -> isSection(key) && !sections.containsKey(key));
+        sections.forEach((section, row) -> {
+            Map<String, String> own = new TreeMap<>(values);
+            own.keySet().removeIf(key -> !key.startsWith(section + "."));
+            boolean adds =
+                    row.state() == Components.State.OFF && (ADDITIVE_TYPES.contains(row.type()) || !own.isEmpty());
+            if (adds || !own.isEmpty()) {
+                Set<String> assigned = new TreeSet<>(folder.receipt(name).assigned());
+                assigned.addAll(own.keySet());
+                assigned.addAll(adds ? List.of(section) : List.of());
+                folder.update(name, receipt -> receipt.assigning(assigned));
+                assign(section, new PluginSettings(own).asSection());
+            }
+        });
+    }
+
+    private void unassign(String name, Predicate<String> goes) {
+        List<String> assigned = folder.receipt(name).assigned();
+        List<String> going = assigned.stream().filter(goes).toList();
+        for (String key : going) {
+            String section = isSection(key) ? key : PluginSettings.sectionOf(key);
+            if ((isSection(key) || !going.contains(section)) && hasSection(section)) {
+                reset(key);
+            }
+        }
+        folder.update(
+                name,
+                receipt -> receipt.assigning(
+                        assigned.stream().filter(goes.negate()).toList()));
+    }
+
+    private void reset(String key) {
+        try {
+            assign(key, "null");
+        } catch (ClusterException refused) {
+            // A key is recorded before it is set, so it may be one that the schema has refused.
+            if (isSection(key) || refused.code() != ErrorCode.BAD_REQUEST) {
+                throw refused;
+            }
+        }
+    }
+
+    private boolean hasSection(String section) {
+        try {
+            return !config.get().show(section).isEmpty();
+        } catch (ClusterException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void assign(String key, String value) {
+        config.get().set(key, value);
+        try {
+            config.get().save(key, value);
+        } catch (IOException e) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE,
+                    "cannot save " + key + " to service.json: " + e.getMessage() + "; make that file writable",
+                    e);
+        }
+    }
+
+    /** What the plugin still waits for; empty if it is active. Throws if it has failed. */
+    Optional<String> awaited(String name) {
+        Deployment deployment =
+                deployment(name).orElseThrow(() -> failed("its file is missing from the deploy folder"));
+        if (deployment.state() == Deployments.State.FAILED) {
+            throw failed(deployment.reason());
+        }
+        Optional<String> awaited = deployment.state() == Deployments.State.STARTING
+                ? Optional.of("it is still starting: " + deployment.reason())
+                : Optional.empty();
+        for (Components.Row row : componentsOf(name)) {
+            String reason = "its " + row.type() + " " + row.implementation() + " is not active: " + row.reason();
+            if (row.state() == Components.State.FAILED) {
+                throw failed(reason);
+            }
+            awaited = row.state() == Components.State.WAITING ? Optional.of(reason) : awaited;
+        }
+        return awaited;
+    }
+
+    private static ClusterException failed(String reason) {
+        return new ClusterException(ErrorCode.BAD_REQUEST, reason);
+    }
+}
