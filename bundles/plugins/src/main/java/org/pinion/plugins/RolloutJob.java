@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -172,10 +173,10 @@ final class RolloutJob {
             // The plugin may have ended the last coordinator, and must not go on to end the next peer.
             PeerId interrupted = revision.rollout().turn();
             List<MemberState> members = new ArrayList<>(services.participation().members());
-            members.sort(Comparator.comparing(member -> !member.peer().equals(interrupted)));
+            members.sort(Comparator.comparing(member -> !Objects.equals(member.peer(), interrupted)));
             boolean isProven = revision.release() == null;
             for (MemberState member : members) {
-                Applied applied = turn(member, member.peer().equals(interrupted));
+                Applied applied = turn(member, Objects.equals(member.peer(), interrupted));
                 Optional<String> failure = applied.result() == Result.FAILED
                         ? Optional.of("on " + member.name() + ", " + applied.message())
                         : obstacle();

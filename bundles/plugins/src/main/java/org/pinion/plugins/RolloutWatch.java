@@ -14,6 +14,7 @@
 package org.pinion.plugins;
 
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pinion.json.model.plugins.RolloutProgress;
 import org.pinion.spi.ClusterException;
@@ -78,8 +79,8 @@ final class RolloutWatch implements Cursor<RolloutProgress> {
         return new RolloutProgress(
                 "still waiting"
                         + services.participation().members().stream()
-                                .filter(member ->
-                                        member.peer().equals(revision.rollout().turn()))
+                                .filter(member -> Objects.equals(
+                                        member.peer(), revision.rollout().turn()))
                                 .map(member -> " for " + member.name())
                                 .findFirst()
                                 .orElse(""),
