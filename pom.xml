@@ -203,6 +203,7 @@
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
     <paxexam.version>4.14.0</paxexam.version>
+    <paxurl.version>2.7.0</paxurl.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.37.1</protobuf.version>

@@ -92,6 +92,11 @@
               <useReferenceUrls>true</useReferenceUrls>
               <includeBuildOutputDirectory>false</includeBuildOutputDirectory>
               <javase>17</javase>
+              <!-- A peer installs them at their first use; see pinion.deployer.bundles in custom.properties. -->
+              <installedBundles>
+                <bundle>mvn:org.apache.karaf.kar/org.apache.karaf.kar.core/${karaf.version}</bundle>
+                <bundle>mvn:org.ops4j.pax.url/pax-url-wrap/${paxurl.version}/jar/uber</bundle>
+              </installedBundles>
               <framework>framework</framework>
               <bootFeatures>
                 <feature>pinion</feature>

@@ -150,9 +150,10 @@
     <feature>pinion-config</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.events/${project.version}</bundle>
   </feature>
-  <feature name="pinion-supervision" description="Reports the state of components, and stops a peer that cannot start" version="${project.version}">
+  <feature name="pinion-supervision" description="Deploys plugins, reports the state of components, and stops a peer that cannot start" version="${project.version}">
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
+    <feature>pinion-toolkit</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.supervision/${project.version}</bundle>
   </feature>
   <feature name="pinion-datastore-rocksdb-engine" description="RocksDB with its native libraries" version="${project.version}">

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,7 +46,11 @@ final class BrokenBundles {
 
     private final BundleContext context;
 
-    BrokenBundles(BundleContext context) {
+    private final Function<Bundle, Optional<String>> startFailure;
+
+    /** Deployed bundles are not marked as started, so {@code startFailure} says why one of those did not start. */
+    BrokenBundles(BundleContext context, Function<Bundle, Optional<String>> startFailure) {
+        this.startFailure = startFailure;
         this.context = context;
     }
 
@@ -66,7 +71,10 @@ final class BrokenBundles {
         for (Bundle bundle : context.getBundles()) {
             boolean stands = bundle.getState() == Bundle.INSTALLED || bundle.getState() == Bundle.RESOLVED;
             boolean fragment = bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null;
-            if (stands && !fragment && bundle.getLastModified() < settled && isWanted(bundle)) {
+            Optional<String> failure = stands ? startFailure.apply(bundle) : Optional.empty();
+            if (failure.isPresent()) {
+                found.addAll(describe(bundle, failure.get()));
+            } else if (stands && !fragment && bundle.getLastModified() < settled && isWanted(bundle)) {
                 found.addAll(describe(bundle, reason(bundle)));
             }
         }
@@ -122,7 +130,8 @@ final class BrokenBundles {
         }
     }
 
-    private String reason(Bundle bundle) {
+    /** Why a bundle is not active. */
+    String reason(Bundle bundle) {
         if (bundle.getState() == Bundle.RESOLVED) {
             return "its bundle failed to start: see the error in the log";
         }

@@ -43,6 +43,7 @@ import org.pinion.spi.cluster.Components;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.start.PendingStart;
+import org.pinion.toolkit.internal.Deployments;
 
 /**
  * Lists the components from what the framework knows: the component runtime, the services, Config Admin, bundles that did
@@ -63,7 +64,8 @@ public final class ComponentList implements Components {
     private final ComponentTimes times;
     private final LeftThreads left = new LeftThreads();
     private final BrokenBundles broken;
-    private final DroppedFiles dropped;
+    private final DeployFolder deployed;
+    private final HangDetector hangs;
     private final Activations activations = new Activations();
 
     /** Starts to note when bundles and components start. */
@@ -72,14 +74,17 @@ public final class ComponentList implements Components {
             BundleContext context,
             @Reference ServiceComponentRuntime runtime,
             @Reference ConfigurationAdmin admin,
+            @Reference DeployFolder deployed,
+            @Reference HangDetector hangs,
             @Reference Executors executors) {
         this.context = context;
         this.runtime = runtime;
         sections = new Sections(admin);
         this.executors = executors;
         times = new ComponentTimes(executors.clock());
-        broken = new BrokenBundles(context);
-        dropped = new DroppedFiles(context);
+        broken = new BrokenBundles(context, deployed::startFailure);
+        this.deployed = deployed;
+        this.hangs = hangs;
         context.addBundleListener(times);
         context.addBundleListener(left);
         try {
@@ -99,7 +104,7 @@ public final class ComponentList implements Components {
 
     @Override
     public synchronized List<Row> list() {
-        Map<Thread, StackTraceElement[]> stacks = Thread.getAllStackTraces();
+        Map<Thread, StackTraceElement[]> stacks = hangs.stacks();
         Instant now = executors.clock().instant();
         List<Row> rows = new ArrayList<>();
         Set<String> described = new HashSet<>();
@@ -119,15 +124,22 @@ public final class ComponentList implements Components {
                     Instant.EPOCH,
                     one.reason()));
         }
-        for (DroppedFiles.Useless one : dropped.find(now)) {
-            String name = String.valueOf(one.file().getFileName());
-            rows.add(new Row(ComponentTypes.UNKNOWN, name, "", -1, State.FAILED, Instant.EPOCH, one.reason()));
-        }
+        rows.addAll(failedFiles());
         rows.addAll(onStandby(described));
         rows.addAll(unprovided(described));
         rows.addAll(leaking(stacks));
         rows.sort(ORDER);
         return List.copyOf(rows);
+    }
+
+    /** The files in {@code deploy/} that brought no bundle. */
+    private List<Row> failedFiles() {
+        return deployed.list().stream()
+                .filter(one -> one.state() == Deployments.State.FAILED
+                        && one.bundleIds().isEmpty())
+                .map(one ->
+                        new Row(ComponentTypes.UNKNOWN, one.file(), "", -1, State.FAILED, Instant.EPOCH, one.reason()))
+                .toList();
     }
 
     /** A described component of a type and the best of its configurations, null when it has none. */
@@ -193,9 +205,13 @@ public final class ComponentList implements Components {
         State state = one.best == null ? State.OFF : state(one.best);
         String reason = one.best == null ? ComponentReason.noSection(one.description) : ComponentReason.of(one.best);
         Long winner = winners.get(one.type);
+        Optional<String> hang = hangs.hangOf(bundle);
         if (running.isPresent()) {
             state = running.get().isLate(now) ? State.FAILED : State.WAITING;
             reason = running.get().reason(now);
+        } else if (hang.isPresent()) {
+            state = State.FAILED;
+            reason = hang.get();
         } else if (winner != null && winner != one.id() && (state == State.ACTIVE || state == State.READY)) {
             state = State.SHADOWED;
             reason = shadowedBy(winner, all);

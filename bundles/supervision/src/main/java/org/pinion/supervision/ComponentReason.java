@@ -15,6 +15,7 @@ package org.pinion.supervision;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.FileSystemException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -95,6 +96,26 @@ final class ComponentReason {
                 .orElse(trace.lines().findFirst().orElse(""));
         String message = cause.replaceFirst("^[\\w.$]+: ", "");
         return message.isBlank() ? cause : message;
+    }
+
+    /** Why an installation failed. Karaf puts failed downloads into suppressed exceptions, and ends a chain of requirements with the unmet one. */
+    static String ofInstallation(Throwable failure) {
+        Throwable[] suppressed = failure.getSuppressed();
+        String message = String.valueOf(failure.getMessage());
+        int unmet = message.lastIndexOf("Unable to resolve ");
+        if (unmet >= 0) {
+            message = message.substring(unmet).replaceFirst("]+$", "");
+        } else if (suppressed.length > 0) {
+            message = suppressed[0].getMessage() + ": " + cause(trace(suppressed[0]));
+        } else {
+            message = failure instanceof FileSystemException ? failure.toString() : cause(trace(failure));
+        }
+        return shortened(withoutPasswords(message));
+    }
+
+    /** Removes the credentials from the URLs in a text. */
+    static String withoutPasswords(String text) {
+        return text.replaceAll("://[^/@\\s]+@", "://");
     }
 
     /** One line that fits a table. */

@@ -14,128 +14,126 @@
 package org.pinion.supervision;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Objects;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
-import java.util.stream.Stream;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.DurableFiles;
 
-/** What the user put into the peer's {@code deploy/}. Any thread. */
+/** The files in the peer's {@code deploy/}, and the places where the peer keeps track of its plugins. Any thread. */
 final class DroppedFiles {
-    /** A file that changed just now may still be copied, or read. */
-    private static final Duration SETTLING = Duration.ofSeconds(3);
+    static final int MAX_FILES = 1000;
 
-    private static final int MAX_FILES = 1000;
-
-    /** Framework property with the peer's folder. */
-    private static final String FOLDER = "pinion.dir";
-    /** Framework property that is there when our own launcher runs the peer. */
-    private static final String DAEMON = "pinion.daemon";
-
-    private static final String NOT_INSTALLED = "it could not be installed: the log has the reason";
-
-    private final BundleContext context;
+    private final Path peer;
+    private final Path data;
 
     DroppedFiles(BundleContext context) {
-        this.context = context;
+        peer = Path.of(Objects.requireNonNullElse(context.getProperty("pinion.dir"), ""))
+                .toAbsolutePath();
+        data = peer.resolve(Objects.requireNonNullElse(context.getProperty("karaf.data"), ""));
     }
 
-    /**
-     * A file that does nothing.
-     *
-     * @param file it
-     * @param reason what is wrong with it, and what to do
-     */
-    record Useless(Path file, String reason) {}
-
-    /** Files that no bundle came of, by name: the watch of the folder passes them over. None where Karaf's own folder is watched and not the peer's. */
-    List<Useless> find(Instant now) {
-        return notInstalled(file -> isSettled(file, now)).stream()
-                .map(file -> new Useless(file, reason(file)))
-                .toList();
+    Path folder() {
+        return peer.resolve("deploy");
     }
 
-    /** The bundles in the folder that are not installed yet. */
-    List<Path> newBundles() {
-        return notInstalled(file ->
-                !file.getFileName().toString().startsWith(".") && reason(file).equals(NOT_INSTALLED));
+    /** The folder with a copy of each file as it was installed. */
+    Path copies() {
+        return data.resolve("deployed");
     }
 
-    private List<Path> notInstalled(DirectoryStream.Filter<Path> wanted) {
-        String folder = context.getProperty(FOLDER);
-        if (folder == null || context.getProperty(DAEMON) == null) {
-            return List.of();
+    /** The file of {@link SavedFeatures}. */
+    Path savedFeatures() {
+        return peer.resolve("pinion/third-party-features");
+    }
+
+    /** The file of {@link LeftOutBundles}. */
+    Path leftOut() {
+        return data.resolve("left-out.properties");
+    }
+
+    /** The names in a folder, without hidden files and the configurations that Felix FileInstall reads; none if it cannot be read. */
+    static List<String> names(Path folder) {
+        List<String> names = new ArrayList<>();
+        for (String name : Objects.requireNonNullElse(folder.toFile().list(), new String[0])) {
+            if (names.size() < MAX_FILES && !name.startsWith(".") && !name.endsWith(".cfg")) {
+                names.add(name);
+            }
         }
-        List<Path> files = new ArrayList<>();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(Path.of(folder, "deploy"))) {
-            for (Path file : all) {
-                if (files.size() < MAX_FILES && !isInstalled(file) && wanted.accept(file)) {
-                    files.add(file);
-                }
+        return names;
+    }
+
+    /** Whether there are plugins that start after Karaf's boot. */
+    boolean hasBundles() {
+        return Files.exists(savedFeatures()) || names(folder()).stream().anyMatch(DroppedFiles::isDeployable);
+    }
+
+    static boolean isDeployable(String name) {
+        return name.endsWith(".jar") || name.endsWith(".kar") || name.endsWith(".xml");
+    }
+
+    /** Copies a file durably into the folder, where it appears at once. */
+    void put(String name, Path source) {
+        Path file = resolve(name);
+        Path hidden = file.resolveSibling("." + name);
+        try {
+            DurableFiles.createDirectories(folder());
+            DurableFiles.replace(hidden, out -> Files.copy(source, out));
+            DurableFiles.rename(hidden, file);
+        } catch (IOException e) {
+            throw new ClusterException(ErrorCode.STORAGE, "cannot copy " + source + " to " + file + ": " + e, e);
+        }
+    }
+
+    /** Deletes a file durably, if it exists. */
+    void delete(String name) {
+        Path file = resolve(name);
+        try {
+            if (Files.deleteIfExists(file)) {
+                DurableFiles.syncParent(file);
             }
         } catch (IOException e) {
-            return List.of(); // there is no such folder, or it goes
-        }
-        return files.stream().sorted().toList();
-    }
-
-    /** Whether there are bundles: they start in their own time. */
-    boolean hasBundles() {
-        String folder = context.getProperty(FOLDER);
-        if (folder == null) {
-            return false;
-        }
-        try (DirectoryStream<Path> bundles = Files.newDirectoryStream(Path.of(folder, "deploy"), "*.{jar,kar}")) {
-            return bundles.iterator().hasNext();
-        } catch (IOException e) {
-            return false; // there is no such folder
+            throw new ClusterException(ErrorCode.STORAGE, "cannot delete " + file + ": " + e, e);
         }
     }
 
-    private static boolean isSettled(Path file, Instant now) throws IOException {
-        String name = file.getFileName().toString();
-        return !name.startsWith(".")
-                && !name.endsWith(".cfg")
-                && Files.getLastModifiedTime(file).toInstant().plus(SETTLING).isBefore(now);
+    private Path resolve(String name) {
+        if (!isDeployable(name) || !name.matches("[^./\\\\][^/\\\\]*")) {
+            throw new IllegalArgumentException("not the plain name of a jar, KAR or XML file: " + name);
+        }
+        return folder().resolve(name);
     }
 
-    private boolean isInstalled(Path file) {
-        return Stream.of(context.getBundles()).anyMatch(installedFrom(file));
-    }
-
-    /** Whether a bundle was installed from a file of the folder. The location is a URL, in which the name may be escaped. */
-    static Predicate<Bundle> installedFrom(Path file) {
-        String url = file.toFile().toURI().toString();
-        List<String> names = List.of("/" + file.getFileName(), url.substring(url.lastIndexOf('/', url.length() - 2)));
-        return bundle -> {
-            String location = bundle.getLocation();
-            return names.stream().anyMatch(name -> location.endsWith(name) || location.contains(name + "$"));
-        };
-    }
-
-    private static String reason(Path file) {
+    /** Throws, with what to do, if a file is of no kind that can be installed. */
+    static void check(Path file) throws IOException {
+        String name = file.toString();
         if (Files.isDirectory(file)) {
-            return "it is a folder: put the jar itself into deploy/";
+            throw new IOException("it is a folder: put the jar itself into deploy/");
         }
-        if (!file.toString().endsWith(".jar")) {
-            return "only files whose names end in .jar are installed";
+        if (!isDeployable(name)) {
+            throw new IOException("only files whose names end in .jar, .kar or .xml are installed");
         }
+        if (name.endsWith(".xml")) {
+            return;
+        }
+        boolean isJar = name.endsWith(".jar");
+        Manifest manifest;
         try (JarFile jar = new JarFile(file.toFile())) {
-            Manifest manifest = jar.getManifest();
-            boolean bundle =
-                    manifest != null && manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME) != null;
-            return bundle ? NOT_INSTALLED : "it is a jar but not a bundle: its manifest has no Bundle-SymbolicName";
+            manifest = jar.getManifest();
         } catch (IOException e) {
-            return "it is not a jar, or is incomplete (" + e.getMessage() + "): copy it again";
+            throw new IOException("it is not a " + (isJar ? "jar" : "KAR") + ", or is incomplete (" + e.getMessage()
+                    + "): copy it again");
+        }
+        if (isJar
+                && (manifest == null || manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME) == null)) {
+            throw new IOException("it is a jar but not a bundle: its manifest has no Bundle-SymbolicName");
         }
     }
 }

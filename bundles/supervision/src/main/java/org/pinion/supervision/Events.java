@@ -57,10 +57,6 @@ final class Events {
         LOG.info("shutting down{}", reason.isEmpty() ? "" : ": " + reason);
     }
 
-    void useless(DroppedFiles.Useless one) {
-        LOG.warn("{} is not started: {}", one.file(), one.reason());
-    }
-
     void notTold(String state, Exception reason) {
         LOG.warn("cannot notify systemd of {}: {}", state, reason.getMessage());
     }

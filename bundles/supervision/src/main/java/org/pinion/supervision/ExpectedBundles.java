@@ -13,7 +13,6 @@
  */
 package org.pinion.supervision;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,7 +24,7 @@ import org.osgi.framework.BundleListener;
 import org.osgi.framework.Constants;
 
 /**
- * The bundles that start without regard to the framework's start levels: new jars in {@code deploy/}, and features that are being
+ * The bundles that start without regard to the framework's start levels: those of features that are being
  * installed into a running Karaf. The listener is asynchronous, and so hears of a start only after the component runtime has
  * activated the bundle's components. Thread-safe.
  */
@@ -38,9 +37,7 @@ final class ExpectedBundles implements BundleListener, AutoCloseable {
     ExpectedBundles(BundleContext context, boolean isInstalling) {
         this.context = context;
         context.addBundleListener(this);
-        for (Path jar : new DroppedFiles(context).newBundles()) {
-            unstarted.put("deploy/" + jar.getFileName(), DroppedFiles.installedFrom(jar));
-        }
+
         for (Bundle bundle : context.getBundles()) {
             String name = String.valueOf(bundle.getSymbolicName());
             if (isInstalling

@@ -125,7 +125,7 @@ final class LeftThreads implements SynchronousBundleListener {
         return loader instanceof BundleReference reference && bundle.equals(reference.getBundle());
     }
 
-    private static Set<String> classes(Bundle bundle) {
+    static Set<String> classes(Bundle bundle) {
         Enumeration<URL> files = bundle.findEntries("/", "*.class", true);
         Set<String> names = new HashSet<>();
         Stream<URL> all = files == null ? Stream.empty() : Collections.list(files).stream();
@@ -137,7 +137,7 @@ final class LeftThreads implements SynchronousBundleListener {
     }
 
     /** Hidden classes of lambdas have names of their own behind the name of the class that has them. */
-    private static String outer(String type) {
+    static String outer(String type) {
         int end = Stream.of(type.indexOf('$'), type.indexOf('/'))
                 .filter(at -> at > 0)
                 .min(Integer::compare)

@@ -42,8 +42,11 @@ public final class StartTracker implements StartProgress {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
-    /** How long the start waits for bundles that may never start, such as one in {@code deploy/} that does not resolve. */
+    /** How long the start waits for bundles that may never start. */
     private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A deployment that fails or hangs ends the wait earlier. */
+    private static final Duration DEPLOYMENT_TIMEOUT = Duration.ofMinutes(1);
 
     private static final String BOOTING = "bundles are starting";
 
@@ -52,6 +55,8 @@ public final class StartTracker implements StartProgress {
     private final ServiceComponentRuntime runtime;
     private final Executors executors;
     private final ExpectedBundles expected;
+    private final DeployFolder deployed;
+    private final HangDetector hangs;
     private final Activations activations = new Activations();
     private final Events events = new Events();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -59,6 +64,7 @@ public final class StartTracker implements StartProgress {
     private final long beginNanos;
     private volatile List<String> pending = List.of(BOOTING);
     private List<String> unstarted = List.of();
+    private Duration timeout = BUNDLE_TIMEOUT;
     private Duration lastProgress = Duration.ZERO;
     private Duration lastReport = Duration.ZERO;
 
@@ -68,10 +74,14 @@ public final class StartTracker implements StartProgress {
             BundleContext context,
             @Reference Supervisor supervisor,
             @Reference ServiceComponentRuntime runtime,
+            @Reference DeployFolder deployed,
+            @Reference HangDetector hangs,
             @Reference Executors executors) {
         this.context = context;
         this.supervisor = supervisor;
         this.runtime = runtime;
+        this.deployed = deployed;
+        this.hangs = hangs;
         this.executors = executors;
         expected = new ExpectedBundles(context, supervisor.isLate());
         beginNanos = executors.nanoTime();
@@ -125,16 +135,19 @@ public final class StartTracker implements StartProgress {
             return List.of(BOOTING);
         }
         List<String> before = unstarted;
-        unstarted = expected.unstarted();
+        List<String> deploying = deployed.unstarted();
+        unstarted = new ArrayList<>(expected.unstarted());
+        unstarted.addAll(deploying);
+        timeout = deploying.isEmpty() ? BUNDLE_TIMEOUT : DEPLOYMENT_TIMEOUT;
         if (!unstarted.equals(before)) {
             lastProgress = elapsed;
         }
-        return elapsed.minus(lastProgress).compareTo(BUNDLE_TIMEOUT) < 0 ? unstarted : List.of();
+        return elapsed.minus(lastProgress).compareTo(timeout) < 0 ? unstarted : List.of();
     }
 
     /** Reading all stacks pauses the JVM, so this is called only for a report or when nothing else is pending. */
     private List<String> activations(boolean unconfiguredToo) {
-        Map<Thread, StackTraceElement[]> stacks = Thread.getAllStackTraces();
+        Map<Thread, StackTraceElement[]> stacks = hangs.stacks();
         Instant now = executors.clock().instant();
         List<String> running = new ArrayList<>();
         for (ComponentDescriptionDTO description : runtime.getComponentDescriptionDTOs()) {
@@ -156,14 +169,14 @@ public final class StartTracker implements StartProgress {
     }
 
     private void finish() {
-        supervisor.look();
+        supervisor.started();
         expected.close();
         if (supervisor.isStopping()) {
             pending = List.of("a component failed to start, and the peer is stopping");
             return;
         }
         if (!unstarted.isEmpty()) {
-            events.notAwaited(BUNDLE_TIMEOUT, unstarted);
+            events.notAwaited(timeout, unstarted);
         }
         pending = List.of();
         finished.complete(null);

@@ -58,6 +58,7 @@ public final class StartWatch {
     private final ServiceComponentRuntime runtime;
     private final Executors executors;
     private final BrokenBundles broken;
+    private final HangDetector hangs;
     private final Activations activations = new Activations();
     private final Lane lane;
     private final Instant begin;
@@ -71,13 +72,16 @@ public final class StartWatch {
             @Reference Supervisor supervisor,
             @Reference StartProgress progress,
             @Reference ServiceComponentRuntime runtime,
+            @Reference DeployFolder deployed,
+            @Reference HangDetector hangs,
             @Reference Executors executors) {
         sections = new Sections(admin);
         this.supervisor = supervisor;
         this.progress = progress;
         this.runtime = runtime;
         this.executors = executors;
-        broken = new BrokenBundles(context);
+        broken = new BrokenBundles(context, deployed::startFailure);
+        this.hangs = hangs;
         String property = context.getProperty(LIMIT);
         limit = property == null ? DEFAULT_LIMIT : Duration.ofSeconds(Long.parseLong(property));
         begin = executors.clock().instant();
@@ -107,20 +111,23 @@ public final class StartWatch {
     }
 
     private boolean findLate(Instant now) {
-        Map<Thread, StackTraceElement[]> stacks = Thread.getAllStackTraces();
+        Map<Thread, StackTraceElement[]> stacks = hangs.stacks();
         boolean found = false;
         for (ComponentDescriptionDTO description : runtime.getComponentDescriptionDTOs()) {
             // whatever runs since before the first look is late: the limit is over
             Optional<Activations.Running> running = activations.find(description, stacks, now, bundle -> begin);
             if (running.isPresent()
-                    && supervisor.isAskedFor(description)
+                    && (supervisor.isAskedFor(description) || !supervisor.isBooted())
                     && !running.get().since().plus(limit).isAfter(now)) {
                 supervisor.endFor(description.name, running.get().reason(now));
                 found = true;
             }
         }
         for (Sections.Section section : absent()) {
-            if (supervisor.isNeeded(section) && !supervisor.isLate() && !supervisor.wasOperational()) {
+            if (supervisor.isNeeded(section)
+                    && !supervisor.isLate()
+                    && !supervisor.wasOperational()
+                    && supervisor.leftOut().isEmpty()) {
                 String reason = broken.find(now).stream()
                         .filter(one -> one.type().equals(section.type().replace("_", "")))
                         .map(BrokenBundles.Broken::reason)

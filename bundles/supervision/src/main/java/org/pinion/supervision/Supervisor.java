@@ -93,6 +93,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
 
     private final Sections sections;
     private final DroppedFiles dropped;
+    private final LeftOutBundles leftOut;
     private final Events events;
     private final Set<String> reported = new LinkedHashSet<>();
     /** APIs of service.json that have not said yet whether they listen. */
@@ -102,6 +103,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
     private volatile boolean operational;
     private volatile boolean stopping;
     private boolean toldMissing;
+    private boolean isStarted;
     private List<String> toldWaiting = List.of();
 
     /** Starts to watch. */
@@ -110,6 +112,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
         this.context = context;
         sections = new Sections(admin);
         dropped = new DroppedFiles(context);
+        leftOut = new LeftOutBundles(context, dropped.leftOut());
         this.events = new Events();
         sections.all().stream()
                 .map(Sections.Section::pid)
@@ -183,6 +186,19 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
 
     /** A start that has ended has nothing to report. */
     public void startGone(PendingStart start) {}
+
+    LeftOutBundles leftOut() {
+        return leftOut;
+    }
+
+    /** Every bundle has had its chance to start. */
+    synchronized void started() {
+        isStarted = true;
+        look();
+        if (!stopping) {
+            leftOut.started();
+        }
+    }
 
     /** Whether the process is ending because a component failed to start. */
     boolean isStopping() {
@@ -303,9 +319,21 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
             return;
         }
         events.failed(DOING.getOrDefault(component, "creating " + component.replace(OURS, "") + " component"), reason);
+        leaveOut(component, reason);
         if (!stopping) {
             stopping = true;
             FrameworkStop.failed(context, events);
+        }
+    }
+
+    private void leaveOut(String component, String reason) {
+        ServiceComponentRuntime components = runtime;
+        if (components != null) {
+            components.getComponentDescriptionDTOs().stream()
+                    .filter(one -> one.name.equals(component)
+                            || Arrays.asList(one.configurationPid).contains(component))
+                    .filter(one -> !one.bundle.symbolicName.startsWith(OURS))
+                    .forEach(one -> leftOut.add(one.bundle.symbolicName, reason));
         }
     }
 
@@ -328,7 +356,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
     }
 
     private void tellMissing(Set<String> described) {
-        if (toldMissing) {
+        if (toldMissing || (!isStarted && dropped.hasBundles())) {
             return;
         }
         toldMissing = true;
@@ -336,7 +364,7 @@ public final class Supervisor implements ServiceListener, FrameworkListener {
         if (!missing.isEmpty()) {
             events.withoutBundle(missing.stream().map(Sections.Section::label).toList());
         }
-        if (!operational && !dropped.hasBundles()) {
+        if (!operational && !dropped.hasBundles() && leftOut.isEmpty()) {
             missing.stream()
                     .filter(section -> NEEDED.contains(section.type()))
                     .forEach(section -> failed(section.pid(), "no bundle provides " + section.label(), true));

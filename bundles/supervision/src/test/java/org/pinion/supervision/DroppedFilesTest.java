@@ -14,23 +14,20 @@
 package org.pinion.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Arrays;
-import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pinion.supervision.DroppedFiles.Useless;
 
 class DroppedFilesTest {
-    private static final Instant LATER = Instant.now().plusSeconds(60);
 
     @TempDir
     Path dir;
@@ -42,7 +39,6 @@ class DroppedFilesTest {
     void makeFolder() throws IOException {
         deploy = Files.createDirectory(dir.resolve("deploy"));
         framework.property("pinion.dir", dir.toString());
-        framework.property("pinion.daemon", "true");
     }
 
     private static byte[] jar(Path file) throws IOException {
@@ -53,12 +49,9 @@ class DroppedFilesTest {
     }
 
     private String reason(String name) {
-        return new DroppedFiles(framework.context())
-                .find(LATER).stream()
-                        .filter(one -> one.file().endsWith(name))
-                        .map(Useless::reason)
-                        .findFirst()
-                        .orElse("");
+        return assertThatThrownBy(() -> DroppedFiles.check(deploy.resolve(name)))
+                .actual()
+                .getMessage();
     }
 
     @Test
@@ -82,9 +75,17 @@ class DroppedFilesTest {
         Files.writeString(deploy.resolve("org.example.cfg"), "a=b");
         Files.writeString(deploy.resolve("new.jar"), "half");
 
-        assertThat(new DroppedFiles(framework.context()).find(Instant.now())).isEmpty();
-        assertThat(reason(".weather.jar") + reason("org.example.cfg")).isEmpty();
-        framework.property("pinion.daemon", null);
-        assertThat(new DroppedFiles(framework.context()).find(LATER)).isEqualTo(List.of());
+        assertThat(DroppedFiles.names(deploy)).containsExactly("new.jar");
+    }
+
+    @Test
+    void aCopyThatFailsChangesNothing() throws IOException {
+        DroppedFiles files = new DroppedFiles(framework.context());
+        files.put("a.kar", Files.writeString(dir.resolve("source"), "first"));
+
+        assertThatThrownBy(() -> files.put("a.kar", dir.resolve("missing"))).hasMessageContaining("cannot copy");
+        assertThatThrownBy(() -> files.put("../a.kar", dir.resolve("source"))).hasMessageContaining("plain name");
+        assertThat(deploy.toFile().list()).containsExactly("a.kar");
+        assertThat(deploy.resolve("a.kar")).hasContent("first");
     }
 }
