@@ -47,7 +47,8 @@ public final class RolloutCalls {
                 .with("file", name)
                 .with("name", name)
                 .with("all-peers", tags.isEmpty());
-        assign(request, "set", settings);
+        // Any of them may be a secret.
+        assign(request, "set-secret", settings);
         assign(request, "tag", tags);
         return await(request.withBody(content), progress);
     }

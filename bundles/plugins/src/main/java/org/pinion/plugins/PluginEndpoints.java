@@ -15,6 +15,7 @@ package org.pinion.plugins;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.plugins.PluginStatus;
 import org.pinion.json.model.plugins.RolloutProgress;
@@ -108,9 +109,13 @@ record PluginEndpoints(Dormant<PluginsModule> module) {
                                 ApiSchema.STRING.with("format", "plugin"),
                                 "The plugin's name; by default that of the file, without its version"),
                         Parameter.query(
-                                        "set",
+                                "set",
+                                ApiSchema.arrayOf(ApiSchema.STRING),
+                                "A setting of the plugin as SECTION.KEY=VALUE; the value null drops it"),
+                        Parameter.query(
+                                        "set-secret",
                                         ApiSchema.arrayOf(ApiSchema.STRING),
-                                        "A setting of the plugin as SECTION.KEY=VALUE; the value null drops it")
+                                        "The same for a value that the logs must not show")
                                 .asSecret(),
                         Parameter.query(
                                 "tag",
@@ -157,7 +162,8 @@ record PluginEndpoints(Dormant<PluginsModule> module) {
         PluginChanges.Upload upload = new PluginChanges.Upload(
                 call.text("name").isEmpty() ? PluginFile.defaultName(file) : call.text("name"),
                 file,
-                PluginSettings.parse(call.texts("set")),
+                PluginSettings.parse(Stream.concat(call.texts("set").stream(), call.texts("set-secret").stream())
+                        .toList()),
                 call.texts("tag").isEmpty() && !call.flag("all-peers")
                         ? null
                         : PluginChanges.parseTags(call.texts("tag")));

@@ -21,7 +21,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.plugins.PluginReceipt.Installation;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -40,11 +44,16 @@ final class PluginInstaller {
     private static final Set<String> ADDITIVE_TYPES =
             Set.of("api", "informer", "access", "maintenance", "names", "observations");
 
+    private static final Pattern SECTION_PID = Pattern.compile("org\\.pinion\\.([a-z]+)\\.([\\w-]+)");
+    private static final Map<String, String> TYPE_KEYS =
+            Map.of("pintracker", "pin_tracker", "ipfsconnector", "ipfs_connector");
+
     private final PluginFolder folder;
     private final ReadinessCheck readiness;
     private final Part<Deployments> deployments;
     private final Part<Components> components;
     private final Part<LiveConfig> config;
+    private final Part<ServiceComponentRuntime> runtime;
 
     PluginInstaller(PluginFolder folder, ReadinessCheck readiness, Parts parts) {
         this.folder = folder;
@@ -52,6 +61,7 @@ final class PluginInstaller {
         deployments = parts.of(Deployments.class);
         components = parts.of(Components.class);
         config = parts.of(LiveConfig.class);
+        runtime = parts.of(ServiceComponentRuntime.class);
     }
 
     private static String fileName(String name, String extension) {
@@ -65,8 +75,12 @@ final class PluginInstaller {
                 .findFirst();
     }
 
+    private List<Long> bundlesOf(String name) {
+        return deployment(name).map(Deployment::bundleIds).orElse(List.of());
+    }
+
     private List<Components.Row> componentsOf(String name) {
-        List<Long> bundles = deployment(name).map(Deployment::bundleIds).orElse(List.of());
+        List<Long> bundles = bundlesOf(name);
         return components.get().list().stream()
                 .filter(row -> bundles.contains(row.bundleId()))
                 .toList();
@@ -104,7 +118,7 @@ final class PluginInstaller {
                             folder.fetch(name, wanted.release()),
                             ReadinessCheck.TIMEOUT);
             if (deployed.state() != Deployments.State.ACTIVE
-                    && (values.isEmpty() || sectionsOf(componentsOf(name)).isEmpty())) {
+                    && (values.isEmpty() || sectionsOf(name).isEmpty())) {
                 throw failed(deployed.reason());
             }
         }
@@ -116,20 +130,29 @@ final class PluginInstaller {
         return name.indexOf('.') == name.lastIndexOf('.');
     }
 
-    private static Map<String, Components.Row> sectionsOf(List<Components.Row> rows) {
-        Map<String, Components.Row> sections = new TreeMap<>();
-        for (Components.Row row : rows) {
-            String type = Map.of("pintracker", "pin_tracker", "ipfsconnector", "ipfs_connector")
-                    .getOrDefault(row.type(), row.type());
-            if (!type.equals("bundle") && !row.implementation().contains(".")) {
-                sections.put(type + "." + row.implementation(), row);
+    /** The sections that a plugin's components read, each with whether a component is off without it. */
+    private Map<String, Boolean> sectionsOf(String name) {
+        List<Long> bundles = bundlesOf(name);
+        Map<String, Boolean> sections = new TreeMap<>();
+        if (bundles.isEmpty()) {
+            return sections;
+        }
+        for (ComponentDescriptionDTO component : runtime.get().getComponentDescriptionDTOs()) {
+            for (String pid : bundles.contains(component.bundle.id) ? component.configurationPid : new String[0]) {
+                Matcher parts = SECTION_PID.matcher(pid);
+                if (parts.matches() && !component.configurationPolicy.equals("ignore")) {
+                    sections.merge(
+                            TYPE_KEYS.getOrDefault(parts.group(1), parts.group(1)) + "." + parts.group(2),
+                            component.configurationPolicy.equals("require"),
+                            Boolean::logicalOr);
+                }
             }
         }
         return sections;
     }
 
     private void configure(String name, Map<String, String> values) {
-        Map<String, Components.Row> sections = sectionsOf(componentsOf(name));
+        Map<String, Boolean> sections = sectionsOf(name);
         for (String key : values.keySet()) {
             if (!sections.containsKey(PluginSettings.sectionOf(key))) {
                 throw failed(key + " is not a setting of the plugin, whose sections are " + sections.keySet()
@@ -137,11 +160,11 @@ final class PluginInstaller {
             }
         }
         unassign(name, key -> isSection(key) && !sections.containsKey(key));
-        sections.forEach((section, row) -> {
+        sections.forEach((section, isRequired) -> {
             Map<String, String> own = new TreeMap<>(values);
             own.keySet().removeIf(key -> !key.startsWith(section + "."));
-            boolean adds =
-                    row.state() == Components.State.OFF && (ADDITIVE_TYPES.contains(row.type()) || !own.isEmpty());
+            boolean switchesOn = isRequired && ADDITIVE_TYPES.contains(section.substring(0, section.indexOf('.')));
+            boolean adds = (switchesOn || !own.isEmpty()) && !hasSection(section);
             if (adds || !own.isEmpty()) {
                 Set<String> assigned = new TreeSet<>(folder.receipt(name).assigned());
                 assigned.addAll(own.keySet());

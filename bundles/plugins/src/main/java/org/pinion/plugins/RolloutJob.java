@@ -122,7 +122,7 @@ final class RolloutJob {
             }
             if (revision.is(Rollout.Phase.REVERTING)) {
                 catchUp(revision.name(), run, (member, applied) -> {
-                    if (applied.result() != Result.EXCLUDED) {
+                    if (applied.result() != Result.EXCLUDED && applied.result() != Result.UNCHANGED) {
                         report(member, applied);
                     }
                 });
