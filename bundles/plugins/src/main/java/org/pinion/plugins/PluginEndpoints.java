@@ -148,7 +148,7 @@ record PluginEndpoints(Dormant<PluginsModule> module) {
                         Parameter.query(
                                         "implementation",
                                         ApiSchema.STRING.with("format", "implementation"),
-                                        "Its name, as \"health components\" shows it")
+                                        "Its name, as cluster:components shows it in the shell")
                                 .asRequired(),
                         Parameter.query(
                                 "save",

@@ -127,7 +127,7 @@ final class RollingSwap {
                 .map(Components.Row::implementation)
                 .findFirst()
                 .orElseThrow(() -> new ClusterException(
-                        ErrorCode.BAD_REQUEST, "no " + swap.type + " is active; see \"health components\" there"));
+                        ErrorCode.BAD_REQUEST, "no " + swap.type + " is active; see cluster:components in its shell"));
         String target = swap.type + "=" + swap.implementation;
         boolean isSwapped = false;
         try {

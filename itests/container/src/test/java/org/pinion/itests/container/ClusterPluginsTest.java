@@ -161,7 +161,8 @@ class ClusterPluginsTest {
                         .expectSuccess())
                 .contains("peer0: map replaced stateless", "3 of 3");
         assertThat(cluster.peers())
-                .allSatisfy(peer -> assertThat(peer.ctl("health", "components").expectSuccess())
+                .allSatisfy(peer -> assertThat(peer.service("shell", "-c", "cluster:components pintracker")
+                                .expectSuccess())
                         .containsPattern("pintracker\\W+map\\W+active"));
     }
 
