@@ -14,13 +14,13 @@
 package org.pinion.adder;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.FolderMemory;
+import org.pinion.common.upload.EntryImporter;
 import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.dag.DagRoot;
 import org.pinion.ipld.dag.HashPool;
@@ -41,18 +41,15 @@ import org.pinion.spi.adder.FullFolders;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.part.Part;
 
-/**
- * Files, links and folders as UnixFS. Every entry at the top is a root of its own, unless all are wrapped into one folder.
- * Folders are made when their last entry has come, children before parents. For one add.
- */
-final class FileRoots implements Roots {
+/** Imports UnixFS into the session of one add, with the lines and the shards that IPFS Cluster produces. */
+final class FileRoots extends EntryImporter implements Roots {
 
     private final AddParams params;
     private final ImportOptions options;
     private final Session session;
     private final AddOutput output;
     private final HashPool hashes;
-    private final FolderMemory memory;
+
     private final @Nullable UploadedFiles uploaded;
     private final List<Cid> roots = new ArrayList<>();
     /** Folders at the top by name, also finished ones: a part that comes late still finds its folder. */
@@ -61,7 +58,6 @@ final class FileRoots implements Roots {
     /** Roots of those that are finished. */
     private final Map<String, Cid> finished = new HashMap<>();
 
-    private @Nullable String open;
     private boolean treeBegun;
 
     FileRoots(
@@ -71,7 +67,7 @@ final class FileRoots implements Roots {
             Part<IpfsBlocks> network,
             HashPool hashes,
             FolderMemory memory) {
-        this.memory = memory;
+        super(UploadParams.importOptions(params), params.attributes(), params.wrap(), memory);
         this.hashes = hashes;
         this.params = params;
         this.session = session;
@@ -84,20 +80,7 @@ final class FileRoots implements Roots {
     public List<Cid> of(AddSource given) throws IOException {
         AddSource source = params.emptyFolders() ? given : new FullFolders(given, !params.wrap());
         try {
-            for (Entry entry = source.next(); entry != null; entry = source.next()) {
-                if (params.wrap()) {
-                    add(entry, "", entry.path());
-                } else {
-                    addAtTop(entry);
-                }
-            }
-            if (params.wrap()) {
-                DirectoryTree tree = folders.computeIfAbsent("", name -> new DirectoryTree(options));
-                tree.putDirectory("", params.attributes().ofMade());
-                make("", tree);
-            } else {
-                closeFolder();
-            }
+            importAll(source, session);
         } catch (IllegalArgumentException e) {
             throw new ClusterException(ErrorCode.BAD_REQUEST, String.valueOf(e.getMessage()), e);
         }
@@ -107,52 +90,39 @@ final class FileRoots implements Roots {
         return roots;
     }
 
-    private void addAtTop(Entry entry) throws IOException {
-        int slash = entry.path().indexOf('/');
-        String top = slash < 0 ? entry.path() : entry.path().substring(0, slash);
-        if (open != null && !open.equals(top)) {
-            closeFolder();
-        }
-        if (slash < 0 && entry.kind() != Kind.FOLDER) {
-            memory.add(entry.path());
-            DagRoot root = build(entry, "");
-            if (session.takesTreeBlocks()) {
-                beginTree();
-                DirectoryTree tree = new DirectoryTree(options);
-                tree.put(root.cid().toString(), root);
-                tree.build(session, (path, directory) -> {});
-            }
-            added(entry.path(), root);
-            root(root.cid());
-            return;
-        }
-        if (session.takesTreeBlocks() && finished.containsKey(top)) {
+    @Override
+    protected DirectoryTree openFolder(String name) {
+        return folders.computeIfAbsent(name, absent -> new DirectoryTree(options));
+    }
+
+    @Override
+    protected void beginEntry(Entry entry, @Nullable String folder, String path) throws IOException {
+        if (folder != null && session.takesTreeBlocks() && finished.containsKey(folder)) {
             throw Roots.bad("\"" + entry.path() + "\" comes after its folder has ended, which sharding does not allow;"
                     + " send what is in one folder together");
         }
-        open = top;
-        add(entry, top, slash < 0 ? "" : entry.path().substring(slash + 1));
+        if (entry.kind() == Kind.FOLDER && !path.isEmpty()) {
+            beginTree();
+        }
     }
 
-    /** Puts an entry into the folder of that name. */
-    private void add(Entry entry, String folder, String path) throws IOException {
-        DirectoryTree tree = folders.computeIfAbsent(folder, name -> new DirectoryTree(options));
-        if (entry.kind() == Kind.FOLDER) {
-            if (path.isEmpty()) {
-                tree.putDirectory("", attributes(entry));
-            } else {
-                memory.add(path);
-                beginTree();
-                tree.putDirectory(path, attributes(entry));
-            }
-            return;
+    @Override
+    protected void rootFileBuilt(Entry entry, DagRoot file) throws IOException {
+        if (session.takesTreeBlocks()) {
+            beginTree();
+            DirectoryTree tree = new DirectoryTree(options);
+            tree.put(file.cid().toString(), file);
+            tree.build(session, (path, directory) -> {});
         }
-        memory.add(path);
-        DagRoot root = build(entry, path);
+        added(entry.path(), file);
+        root(file.cid());
+    }
+
+    @Override
+    protected void innerFileBuilt(Entry entry, DagRoot file, Runnable link) throws IOException {
         beginTree();
-        // content without a name is found under its CID
-        tree.put(path.isEmpty() ? root.cid().toString() : path, root);
-        added(entry.path(), root);
+        link.run();
+        added(entry.path(), file);
     }
 
     /** The reference keeps an empty folder in its tree, also where none is left in the end; shards count it. */
@@ -176,50 +146,38 @@ final class FileRoots implements Roots {
         }
     }
 
-    private FileAttributes attributes(Entry entry) {
-        return params.attributes().of(entry.attributes());
-    }
-
-    private DagRoot build(Entry entry, String shownPath) throws IOException {
-        if (entry.kind() == Kind.LINK) {
-            String target = new String(entry.content().readAllBytes(), StandardCharsets.UTF_8);
-            return FileImporter.addSymlink(target, attributes(entry), options, session);
-        }
+    @Override
+    protected DagRoot buildFile(Entry entry, String path, FileAttributes kept) throws IOException {
         if (uploaded != null) {
             return uploaded.read(entry.content());
         }
         if (!params.progress()) {
-            return FileImporter.addFile(entry.content(), attributes(entry), options, session, hashes);
+            return FileImporter.addFile(entry.content(), kept, options, session, hashes);
         }
-        ProgressInput content = new ProgressInput(
-                entry.content(), bytes -> output.added(new Added(shownPath, null, bytes, 0, List.of())));
-        return FileImporter.addFile(content, attributes(entry), options, session, hashes);
+        ProgressInput content =
+                new ProgressInput(entry.content(), bytes -> output.added(new Added(path, null, bytes, 0, List.of())));
+        return FileImporter.addFile(content, kept, options, session, hashes);
     }
 
-    private void closeFolder() throws IOException {
-        String name = open;
-        DirectoryTree tree = name == null ? null : folders.get(name);
-        open = null;
-        if (name != null && tree != null) {
-            make(name, tree);
+    @Override
+    protected void completeFolder(DirectoryTree tree) throws IOException {
+        if (params.wrap()) {
+            tree.putDirectory("", params.attributes().ofMade());
         }
-    }
-
-    private void make(String folder, DirectoryTree tree) throws IOException {
         completeFiles();
-        DagRoot root = tree.build(session, (path, directory) -> added(join(folder, path), directory));
-        Cid before = finished.put(folder, root.cid());
+    }
+
+    @Override
+    protected void rootFolderBuilt(String name, DagRoot root) throws IOException {
+        Cid before = finished.put(name, root.cid());
         if (before != null) {
             roots.remove(before);
         }
         root(root.cid());
     }
 
-    private static String join(String folder, String path) {
-        return folder.isEmpty() || path.isEmpty() ? folder + path : folder + "/" + path;
-    }
-
-    private void added(String name, DagRoot root) throws IOException {
+    @Override
+    protected void added(String name, DagRoot root) throws IOException {
         output.added(new Added(name, root.cid(), 0, root.cumulativeBytes(), session.allocations()));
     }
 }

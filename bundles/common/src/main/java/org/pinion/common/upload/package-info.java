@@ -13,7 +13,7 @@
  */
 /** What the client and the adder share in an incremental upload. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.common.upload;
 

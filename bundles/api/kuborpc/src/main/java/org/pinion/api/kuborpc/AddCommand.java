@@ -16,7 +16,6 @@ package org.pinion.api.kuborpc;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +24,7 @@ import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboJson;
 import org.pinion.common.FolderMemory;
+import org.pinion.common.upload.EntryImporter;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.dag.DagRoot;
@@ -95,12 +95,12 @@ final class AddCommand {
         }
         try (Keep keep = node.blocks().keep();
                 FolderMemory memory = new FolderMemory(call.memory())) {
-            new Session(call, options, options.onlyHash() ? null : keep).run(source, memory);
+            new Session(call, options, options.onlyHash() ? null : keep, memory).run(source);
         }
     }
 
     /** One add. */
-    private final class Session implements BlockSink {
+    private final class Session extends EntryImporter implements BlockSink {
         private static final int GROUP_BYTES = 1 << 20;
         private static final int GROUP_BLOCKS = 256;
 
@@ -113,11 +113,13 @@ final class AddCommand {
         private final boolean progress;
         private final List<Block> group = new ArrayList<>();
         private int groupBytes;
+        private boolean hasEntries;
 
         /** What the answers are about; null when a folder is put around everything. */
         private @Nullable Entry top;
 
-        Session(KuboCall call, AddOptions options, @Nullable Keep keep) {
+        Session(KuboCall call, AddOptions options, @Nullable Keep keep, FolderMemory memory) {
+            super(options.dag(), options.attributes(), options.wrap(), memory);
             this.call = call;
             this.options = options;
             this.keep = keep;
@@ -127,84 +129,72 @@ final class AddCommand {
             cids = call.cids();
         }
 
-        void run(AddSource source, FolderMemory memory) throws IOException {
-            boolean wrap = options.wrap();
-            DirectoryTree tree = wrap ? new DirectoryTree(options.dag()) : null;
-            if (tree != null) {
-                tree.putDirectory("", options.attributes().ofMade());
-            }
-            String open = "";
-            int files = 0;
-            for (Entry entry = source.next(); entry != null; entry = source.next()) {
-                files++;
-                memory.add(entry.path());
-                int slash = entry.path().indexOf('/');
-                String name = slash < 0 ? entry.path() : entry.path().substring(0, slash);
-                if (wrap && tree != null) {
-                    put(tree, entry, entry.path());
-                    continue;
-                }
-                if (tree != null && !name.equals(open)) {
-                    finish(tree, open);
-                    tree = null;
-                }
-                if (slash < 0) {
-                    top = entry;
-                }
-                if (slash < 0 && entry.kind() != Kind.FOLDER) {
-                    root(file(entry));
-                    continue;
-                }
-                tree = tree == null ? new DirectoryTree(options.dag()) : tree;
-                open = name;
-                put(tree, entry, slash < 0 ? "" : entry.path().substring(slash + 1));
-            }
-            if (files == 0) {
-                throw new UsageException("file argument 'path' is required");
-            }
-            if (tree != null) {
-                finish(tree, open);
+        void run(AddSource source) throws IOException {
+            try {
+                importAll(() -> requireAny(source.next()), this);
+            } catch (IllegalArgumentException e) {
+                throw new KuboApiException(String.valueOf(e.getMessage()), e);
             }
             out.flush();
         }
 
-        private void put(DirectoryTree tree, Entry entry, String path) throws IOException {
-            try {
-                if (entry.kind() == Kind.FOLDER) {
-                    tree.putDirectory(path, options.attributes().of(entry.attributes()));
-                    return;
-                }
-                DagRoot file = file(entry);
-                tree.put(path.isEmpty() ? file.cid().toString() : path, file);
-            } catch (IllegalArgumentException e) {
-                throw new KuboApiException(String.valueOf(e.getMessage()), e);
+        private @Nullable Entry requireAny(@Nullable Entry next) {
+            if (next == null && !hasEntries) {
+                throw new UsageException("file argument 'path' is required");
+            }
+            hasEntries = true;
+            return next;
+        }
+
+        @Override
+        protected DirectoryTree openFolder(String name) {
+            DirectoryTree tree = new DirectoryTree(options.dag());
+            if (options.wrap()) {
+                tree.putDirectory("", options.attributes().ofMade());
+            }
+            return tree;
+        }
+
+        @Override
+        protected void beginEntry(Entry entry, @Nullable String folder, String path) {
+            if (!options.wrap() && entry.path().indexOf('/') < 0) {
+                top = entry;
             }
         }
 
-        private DagRoot file(Entry entry) throws IOException {
-            DagRoot root;
-            FileAttributes attributes = options.attributes().of(entry.attributes());
-            if (entry.kind() == Kind.LINK) {
-                String target = new String(entry.content().readAllBytes(), StandardCharsets.UTF_8);
-                root = FileImporter.addSymlink(target, attributes, options.dag(), this);
-            } else {
-                InputStream content = progress ? new Progress(entry.content(), entry.path()) : entry.content();
-                root = FileImporter.addFile(content, attributes, options.dag(), this);
-                if (content instanceof Progress counted) {
-                    counted.end();
-                }
+        @Override
+        protected DagRoot buildFile(Entry entry, String path, FileAttributes kept) throws IOException {
+            InputStream content = progress ? new Progress(entry.content(), entry.path()) : entry.content();
+            DagRoot root = FileImporter.addFile(content, kept, options.dag(), this);
+            if (content instanceof Progress counted) {
+                counted.end();
             }
-            added(entry.path().isEmpty() ? cids.of(root.cid()) : entry.path(), root);
             return root;
         }
 
-        private void finish(DirectoryTree tree, String top) throws IOException {
-            root(tree.build(
-                    this,
-                    (path, made) -> added(top.isEmpty() || path.isEmpty() ? top + path : top + "/" + path, made)));
+        @Override
+        protected void rootFileBuilt(Entry entry, DagRoot file) throws IOException {
+            fileAdded(entry, file);
+            root(file);
         }
 
-        private void added(String name, DagRoot root) throws IOException {
+        @Override
+        protected void innerFileBuilt(Entry entry, DagRoot file, Runnable link) throws IOException {
+            fileAdded(entry, file);
+            link.run();
+        }
+
+        @Override
+        protected void rootFolderBuilt(String name, DagRoot folder) throws IOException {
+            root(folder);
+        }
+
+        private void fileAdded(Entry entry, DagRoot file) throws IOException {
+            added(entry.path().isEmpty() ? cids.of(file.cid()) : entry.path(), file);
+        }
+
+        @Override
+        protected void added(String name, DagRoot root) throws IOException {
             if (!silent) {
                 tell(KuboJson.object(
                         "Name", name,
