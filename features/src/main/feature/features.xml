@@ -492,7 +492,7 @@
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.gateway/${project.version}</bundle>
   </feature>
   <feature name="pinion-api-content" description="The REST endpoints that list and read content" version="${project.version}">
-    <details>Also uses, if installed: pinion-names-publisher, pinion-names-resolver</details>
+    <details>Also uses, if installed: pinion-names-pins, pinion-names-publisher, pinion-names-resolver</details>
     <feature>pinion-api-common</feature>
     <feature>pinion-api-restapi</feature>
     <bundle start-level="85">mvn:org.pinion/org.pinion.api.content/${project.version}</bundle>

@@ -29,7 +29,7 @@ import org.pinion.spi.stored.StorageStatus;
 public interface PinView {
     /**
      * The user's version of a service: {@code Pinset}, {@code PinMerger}, {@code PinStatuses}, {@code PinFinder},
-     * {@code PinIndexes}, {@code Adder} or {@code MergingAdder}. Never blocks.
+     * {@code PinIndexes}, {@code Adder}, {@code MergingAdder} or {@code TargetedAdder}. Never blocks.
      *
      * @throws IllegalArgumentException for any other type
      */

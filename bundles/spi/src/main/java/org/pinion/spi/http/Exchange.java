@@ -63,6 +63,14 @@ public interface Exchange {
         return CompletableFuture.completedFuture(Reservation.NONE);
     }
 
+    /**
+     * Whether the server holds the memory that {@link HttpApi#memoryUse} has asked for, which it does until the handler returns. An
+     * exchange that wraps another must forward this method.
+     */
+    default boolean isAdmittedFor(MemoryUse use) {
+        return false;
+    }
+
     /** The body; blocks; may be read while the answer is written. */
     InputStream body() throws IOException;
 

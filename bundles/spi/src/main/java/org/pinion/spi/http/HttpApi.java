@@ -18,8 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.part.Part;
 
 /**
  * An HTTP API: the server opens its listeners when the service appears and closes them when it goes.
@@ -43,6 +45,15 @@ public interface HttpApi {
     }
 
     /**
+     * The authenticator of this API alone: {@link Part#of} a fixed one, or a service. With one, the API always requires authentication,
+     * and accepts neither the peer's tokens nor {@code basic_auth_credentials}. While the part is absent, requests that need a caller get
+     * status 503. It is read for every request, and must not block.
+     */
+    default Optional<Part<ApiAuthenticator>> authenticator() {
+        return Optional.empty();
+    }
+
+    /**
      * The query parameters and headers whose values the server keeps out of its logs. They count on every path, so that a mistyped request
      * reveals nothing either. Must not block.
      */
@@ -52,6 +63,15 @@ public interface HttpApi {
 
     /** The routes; the first that fits is taken. */
     List<Route> routes();
+
+    /**
+     * Whether a GET route also serves the HEAD requests that no route takes; by default it does unless the API has an {@link #otherwise}
+     * handler. The handler sees the method HEAD. Its first write sends only the status and the headers, and then the exchange stops as
+     * if the client had left. Must not block.
+     */
+    default boolean derivesHead(Route route) {
+        return otherwise().isEmpty();
+    }
 
     /**
      * What a request requires of its caller. By default, a route for {@link Route.Access#ANYONE} requires nothing and every other
@@ -111,7 +131,7 @@ public interface HttpApi {
     /**
      * Takes every request that no route fits, whatever its method and path. An API that has one speaks for somebody else:
      * preflights come here too, and answers carry no header of the server's own. While the API requires authentication, the
-     * server removes the header {@code Authorization} from its requests.
+     * server removes the header {@code Authorization} from its requests, unless the API has its own {@link #authenticator}.
      */
     default Optional<Route.Handler> otherwise() {
         return Optional.empty();
@@ -124,4 +144,12 @@ public interface HttpApi {
 
     /** Answers what no route takes, an error of a handler, or a refused request, in the API's own form. */
     void fail(Exchange exchange, int status, String message);
+
+    /**
+     * Reports the failure of a handler, or a refusal by the API's own {@link #authenticator}. An API whose errors have more than a status
+     * and a message throws its own subclass, and recognizes it here.
+     */
+    default void fail(Exchange exchange, ClusterException failure) {
+        fail(exchange, failure.httpStatus(), failure.getMessage());
+    }
 }

@@ -34,16 +34,18 @@ import org.pinion.spi.access.Role;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
+import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.adder.MergingAdder;
 import org.pinion.spi.adder.ReplacingAdder;
+import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.QuotaAwareTarget;
 
 /** Adds content for one user: its bytes count against the quota as they arrive, and each root becomes a request. */
-final class UserAdder implements Adder, MergingAdder, ReplacingAdder {
+final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAdder {
     /** After this many blocks an upload reads the quota and the usage again. */
     private static final int BLOCKS_PER_LOOKUP = 64;
 
@@ -83,6 +85,37 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder {
         };
         return adder(
                 recursive, pinned, parts -> parts.of(MergingAdder.class).get().merging(recursive, alreadyPinned));
+    }
+
+    /** The blocks have to fit into the quota, but the target pins them, so they become no request. */
+    @Override
+    public Adder addingTo(AddTarget target) {
+        return (source, params, output) -> {
+            RequestChanges.checkAllowed(caller, params.pin());
+            Upload meter = new Upload(null, result -> {});
+            try {
+                return sources.adder()
+                        .get()
+                        .addingTo(new MeteredTarget(meter, target))
+                        .add(source, params, output);
+            } finally {
+                meter.stopCounting();
+            }
+        };
+    }
+
+    private record MeteredTarget(Upload meter, AddTarget target) implements AddTarget {
+        @Override
+        public void receive(int bytes) {
+            meter.receive(bytes);
+            target.receive(bytes);
+        }
+
+        @Override
+        public void pin(Pin pin, long bytes) {
+            meter.stopCounting();
+            target.pin(pin, bytes);
+        }
     }
 
     /** A manager adds as the operator with options that a request cannot have. */

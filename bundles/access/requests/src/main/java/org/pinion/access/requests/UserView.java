@@ -85,7 +85,7 @@ final class UserView implements PinView {
         if (type == PinStatuses.class) {
             return type.cast(new UserStatuses(sources, caller, own));
         }
-        if (type == Adder.class || type == MergingAdder.class) {
+        if (type == Adder.class || type == MergingAdder.class || type == TargetedAdder.class) {
             return type.cast(new UserAdder(sources, caller));
         }
         throw new IllegalArgumentException("users have no version of " + type.getName());

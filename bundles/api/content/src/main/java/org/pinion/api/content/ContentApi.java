@@ -58,7 +58,7 @@ import org.pinion.spi.part.Parts;
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class ContentApi implements EndpointProvider {
     /** Downloads begin on threads of their own, so that missing blocks cannot occupy those of the REST API. */
-    private static final int MAX_RUNNING = 64;
+    static final int MAX_RUNNING = 64;
 
     private final Parts parts;
     private final Executors executors;
@@ -123,7 +123,7 @@ public final class ContentApi implements EndpointProvider {
                                 filename,
                                 Parameter.header("Range", "One range of bytes, such as bytes=0-1023"))
                         .response(new Payload(InertResponses.BINARY, ApiSchema.BINARY))
-                        .completedBy((self, builder) -> builder.raw(self.download(InertResponses::file))),
+                        .completedBy((self, builder) -> builder.raw(self.download(InertResponses::cat))),
                 endpoint("ContentTar", "tar", "Downloads a file or a directory as a tar archive")
                         .parameters(filename)
                         .response(new Payload(InertResponses.TAR, ApiSchema.BINARY))
@@ -188,7 +188,8 @@ public final class ContentApi implements EndpointProvider {
     private Route.Handler download(Sender sender) {
         return exchange -> responses.serve(
                 exchange,
-                download -> sender.send(download, ContentRead.forDownload(download, downloads)),
+                download -> sender.send(
+                        download, ContentRead.forDownload(download, ContentRead.Terms.of(exchange), downloads)),
                 failure -> fail(exchange, ContentRead.translate(failure)));
     }
 

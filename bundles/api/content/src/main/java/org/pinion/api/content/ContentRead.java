@@ -38,6 +38,7 @@ import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
@@ -71,14 +72,26 @@ final class ContentRead implements AutoCloseable {
         this.cid = target.root();
     }
 
-    /** Checks the parameters of a request and follows its path. */
-    static ContentRead open(Exchange exchange, BlockDownloads downloads) throws IOException {
-        return open(exchange, downloads, deadline -> deadline.endingWith(exchange));
+    /** What is read, for whom, and how long the search for each block may take. */
+    record Terms(String reference, Caller caller, Duration blockTimeout) {
+        /** Checks the parameters of a request to the REST API. */
+        static Terms of(Exchange exchange) {
+            Exchange.Request request = exchange.request();
+            return new Terms(
+                    request.parameter(PATH),
+                    exchange.caller(),
+                    ContentRead.blockTimeout(request.parameter(BLOCK_TIMEOUT)));
+        }
     }
 
-    /** As {@link #open}, for a read that ends with a download. */
-    static ContentRead forDownload(Download download, BlockDownloads downloads) throws IOException {
-        ContentRead read = open(download.exchange(), downloads, download::watch);
+    /** Checks the parameters of a request and follows its path. */
+    static ContentRead open(Exchange exchange, BlockDownloads downloads) throws IOException {
+        return open(Terms.of(exchange), downloads, deadline -> deadline.endingWith(exchange));
+    }
+
+    /** Follows a path for a read that ends with a download. */
+    static ContentRead forDownload(Download download, Terms terms, BlockDownloads downloads) throws IOException {
+        ContentRead read = open(terms, downloads, download::watch);
         download.onEnd(read::close);
         download.onTrim(read::trim);
         return read;
@@ -90,14 +103,14 @@ final class ContentRead implements AutoCloseable {
         fetcher.trim();
     }
 
-    private static ContentRead open(Exchange exchange, BlockDownloads downloads, UnaryOperator<RequestDeadline> watch)
+    /** Follows a path; {@code watch} ties each deadline to the client, if there is one. */
+    static ContentRead open(Terms terms, BlockDownloads downloads, UnaryOperator<RequestDeadline> watch)
             throws IOException {
         ContentServices services = downloads.services();
-        Duration timeout = blockTimeout(exchange.request().parameter(BLOCK_TIMEOUT));
-        Resolved given = services.contentNames().resolve(exchange.request().parameter(PATH), exchange.caller());
-        IpfsPath path = services.allowedPath(
-                given.path(),
-                () -> RequestDeadline.unlimited(services.executors()).endingWith(exchange));
+        Duration timeout = terms.blockTimeout();
+        Resolved given = services.contentNames().resolve(terms.reference(), terms.caller());
+        IpfsPath path =
+                services.allowedPath(given.path(), () -> watch.apply(RequestDeadline.unlimited(services.executors())));
         ContentTarget target = new ContentTarget(path.root(), path.names(), given.name());
         RequestDeadline deadline = watch.apply(RequestDeadline.perBlock(timeout, services.executors()));
         BlockFetcher fetcher =
@@ -175,6 +188,23 @@ final class ContentRead implements AutoCloseable {
     /** Describes the target. */
     NodeSummary summary() throws IOException {
         return NodeSummary.of(cid, block(cid));
+    }
+
+    /** The size of the target in bytes; throws {@code BAD_REQUEST} unless it is a file. */
+    long fileSize() throws IOException {
+        NodeSummary summary = summary();
+        if (summary.type() != NodeSummary.Type.FILE) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, target.path() + whyNoFile(summary));
+        }
+        return summary.size();
+    }
+
+    private static String whyNoFile(NodeSummary summary) {
+        return switch (summary.type()) {
+            case DIRECTORY -> " is a directory; list it with ls, or download it with get";
+            case SYMLINK -> " is a symbolic link to \"" + summary.linkTarget() + "\"; read that path instead";
+            case FILE, OTHER -> " is not a UnixFS file; download it as a CAR";
+        };
     }
 
     /** Describes an entry of a directory. The link to a raw block has all that is needed, and a blocked entry counts as a file. */

@@ -14,6 +14,7 @@
 package org.pinion.api.content;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.pinion.api.common.ByteRange;
@@ -27,7 +28,9 @@ import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.content.FileResponse;
 import org.pinion.spi.exec.MemoryUse;
+import org.pinion.spi.http.Exchange;
 
 /**
  * Sends files and archives so that a browser never runs them. The REST API shares its origin with the console, whose
@@ -58,31 +61,45 @@ final class InertResponses {
         return MEDIA.matcher(parts[0]).matches() ? parts[0] : BINARY;
     }
 
-    static void file(Download download, ContentRead read) throws IOException {
-        NodeSummary summary = read.summary();
-        if (summary.type() != NodeSummary.Type.FILE) {
-            throw new ClusterException(ErrorCode.BAD_REQUEST, read.target().path() + whyNoFile(summary));
-        }
-        ContentResponse response = begin(download, read, "\"" + read.cid() + "\"");
-        if (response.sendIfNotModified()) {
-            return;
-        }
-        ByteRange range = response.selectRange(summary.size());
-        String filename = download.exchange().request().parameter("filename");
-        String type = download.exchange().request().parameter("download").equals("true")
-                ? BINARY
-                : passiveType(read.mediaType(filename.isEmpty() ? read.target().name() : filename, summary.size()));
-        response.header("Content-Type", type)
-                .disposition(type.equals(BINARY), fileName(read))
-                .send(ResponseBody.file(read.files(), read.cid(), range));
+    /** Sends a file as the parameters of {@code /content/cat} ask. */
+    static void cat(Download download, ContentRead read) throws IOException {
+        Exchange.Request request = download.exchange().request();
+        String filename = request.parameter("filename");
+        sendFile(read, begin(download, read, "\"" + read.cid() + "\""), (response, size) -> {
+            String type = request.parameter("download").equals("true")
+                    ? BINARY
+                    : passiveType(
+                            read.mediaType(filename.isEmpty() ? read.target().name() : filename, size));
+            response.header("Content-Type", type).disposition(type.equals(BINARY), fileName(read));
+        });
     }
 
-    private static String whyNoFile(NodeSummary summary) {
-        return switch (summary.type()) {
-            case DIRECTORY -> " is a directory; list it with ls, or download it with get";
-            case SYMLINK -> " is a symbolic link to \"" + summary.linkTarget() + "\"; read that path instead";
-            case FILE, OTHER -> " is not a UnixFS file; download it as a CAR";
-        };
+    /** Sends a file for another API, whose URL may stand for other content later. */
+    static void file(Download download, ContentRead read, FileResponse wanted) throws IOException {
+        Map<String, String> headers = wanted.headers();
+        String etag = headers.getOrDefault("ETag", "\"" + read.cid() + "\"");
+        ContentResponse begun = inert(new ContentResponse(download, etag, "private, no-cache", wanted.lastModified()));
+        headers.forEach(begun::header);
+        sendFile(read, begun, (response, size) -> {
+            if (!headers.containsKey("Content-Type")) {
+                response.header(
+                        "Content-Type", passiveType(read.mediaType(read.target().name(), size)));
+            }
+        });
+    }
+
+    /** Sets the headers that may need the first bytes of a file, which a response with status 304 does not read. */
+    private interface TypeHeaders {
+        void set(ContentResponse response, long sizeBytes) throws IOException;
+    }
+
+    private static void sendFile(ContentRead read, ContentResponse response, TypeHeaders type) throws IOException {
+        long size = read.fileSize();
+        if (!response.sendIfNotModified()) {
+            ByteRange range = response.selectRange(size);
+            type.set(response, size);
+            response.send(ResponseBody.file(read.files(), read.cid(), range));
+        }
     }
 
     static void tar(Download download, ContentRead read, long nowSeconds) throws IOException {
@@ -137,8 +154,11 @@ final class InertResponses {
     private static ContentResponse begin(Download download, ContentRead read, String etag) {
         // A name can be given to other content later.
         String caching = read.target().pinName().isEmpty() ? "private, max-age=86400, immutable" : "private, no-cache";
-        return new ContentResponse(download, etag, caching, null)
-                .header("Content-Security-Policy", POLICY)
+        return inert(new ContentResponse(download, etag, caching, null));
+    }
+
+    private static ContentResponse inert(ContentResponse response) {
+        return response.header("Content-Security-Policy", POLICY)
                 .header("X-Content-Type-Options", "nosniff")
                 .header("Cross-Origin-Resource-Policy", "same-origin")
                 // nginx would otherwise copy up to 1 GB of each download to its own disk.

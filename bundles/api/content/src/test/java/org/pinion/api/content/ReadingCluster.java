@@ -237,7 +237,7 @@ final class ReadingCluster implements AutoCloseable {
         endpoints.add(() -> List.of(endpoint));
     }
 
-    private static Secrets secrets(PeerId id) {
+    static Secrets secrets(PeerId id) {
         return fake(Secrets.class, (method, arguments) -> method.equals("peerId") ? id : Optional.empty());
     }
 

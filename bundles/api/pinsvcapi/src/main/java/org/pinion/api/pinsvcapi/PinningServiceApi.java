@@ -113,6 +113,12 @@ public final class PinningServiceApi implements HttpApi {
     }
 
     @Override
+    public boolean derivesHead(Route route) {
+        // IPFS Cluster refuses HEAD here.
+        return false;
+    }
+
+    @Override
     public List<Route> routes() {
         return List.of(
                 new Route("ListPins", "GET", "/pins", this::list),

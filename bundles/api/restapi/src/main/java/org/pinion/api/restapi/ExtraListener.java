@@ -83,6 +83,11 @@ class ExtraListener implements HttpApi {
     }
 
     @Override
+    public boolean derivesHead(Route route) {
+        return api.derivesHead(route);
+    }
+
+    @Override
     public long routesRevision() {
         return api.routesRevision();
     }

@@ -126,4 +126,9 @@ class ForwardingExchange implements Exchange {
     public void onStop(Runnable task) {
         exchange.onStop(task);
     }
+
+    @Override
+    public boolean isAdmittedFor(MemoryUse use) {
+        return exchange.isAdmittedFor(use);
+    }
 }

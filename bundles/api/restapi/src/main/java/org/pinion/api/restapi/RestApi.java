@@ -150,6 +150,15 @@ public final class RestApi implements HttpApi {
         return endpoints.routes();
     }
 
+    /** The routes of IPFS Cluster refuse HEAD, as they do there. */
+    @Override
+    public boolean derivesHead(Route route) {
+        return endpoints
+                .endpointOf(route)
+                .filter(endpoint -> !endpoint.tag().equals(Tags.REFERENCE))
+                .isPresent();
+    }
+
     @Override
     public long routesRevision() {
         return endpoints.revision();

@@ -63,9 +63,9 @@ record SensitiveHandler(Endpoint endpoint, Route.Handler handler) implements Rou
                 && !mayBeForeignPage(request);
     }
 
-    /** CORS may let every page read the response to a GET, and after DNS rebinding a GET names its page only in Host. */
+    /** CORS may let every page read the response to a GET, and after DNS rebinding a GET or HEAD names its page only in Host. */
     private static boolean mayBeForeignPage(Exchange.Request request) {
-        if (!request.method().equals("GET")) {
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return namesOtherSite(request, "origin");
         }
         return CrossSiteGuard.foreignOrigin(request).isPresent()

@@ -16,21 +16,18 @@ package org.pinion.api.restapi;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.CallerPart;
+import org.pinion.api.common.pins.StorageWaits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.stored.StorageReport;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
@@ -38,21 +35,12 @@ import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
-import org.pinion.spi.stored.StorageWatch;
 
 /** Tells whether a pin is stored, and delays the responses of other routes until it is. Any thread. */
 final class StorageRoutes implements AutoCloseable {
-    private static final int THREADS = 4;
-    private static final int MAX_QUEUED = 8192;
-
-    /** One user must not take all waits of the peer. */
-    private static final int MAX_WAITS_OF_USER = 512;
 
     /** A trailer makes the response chunked even on a connection that closes, so that a client can tell a break from its end. */
     private static final String STORED = "X-Pinion-Stored";
@@ -61,17 +49,12 @@ final class StorageRoutes implements AutoCloseable {
     private static final StorageStatus NO_COPIES = new StorageStatus(0, 1, List.of(), List.of());
 
     private final Executors executors;
-    private final Workers workers;
-    private final Part<PinStorage> stored;
-    private final Part<PinRequests> requests;
+    private final StorageWaits waits;
     private final CallerPart<Pinset> pinset;
-    private final Map<String, Integer> waitsOfUsers = new ConcurrentHashMap<>();
 
     StorageRoutes(Parts parts, Executors executors) {
         this.executors = executors;
-        workers = executors.workers("api.restapi.waits", THREADS, MAX_QUEUED);
-        stored = parts.of(PinStorage.class);
-        requests = parts.of(PinRequests.class);
+        waits = new StorageWaits("api.restapi.waits", parts, executors);
         pinset = new CallerPart<>(parts, Pinset.class);
     }
 
@@ -94,7 +77,7 @@ final class StorageRoutes implements AutoCloseable {
         Cid cid = PinRoutes.hash(exchange);
         Duration timeout = WaitParameters.timeout(exchange);
         // A request that the quota has refused has no pin, but its user has to learn the reason.
-        if (!visible(exchange.caller(), cid, NO_COPIES).hasFailed()
+        if (!waits.visible(exchange.caller(), cid, NO_COPIES).hasFailed()
                 && pinset.get(exchange.caller()).get(cid).isEmpty()) {
             throw new ClusterException(ErrorCode.NOT_FOUND, "pin is not part of the pinset");
         }
@@ -135,7 +118,7 @@ final class StorageRoutes implements AutoCloseable {
         return follow(exchange, cid, timeout, status -> {
             long waitedNanos = executors.nanoTime() - startNanos;
             boolean ends = status.isStored() || status.hasFailed() || waitedNanos >= timeout.toNanos();
-            if (ends || waitedNanos < StorageWait.KEEP_ALIVE.toNanos()) {
+            if (ends || waitedNanos < StorageWaits.KEEP_ALIVE.toNanos()) {
                 return CompletableFuture.completedFuture(null);
             }
             if (!exchange.isCommitted()) {
@@ -185,32 +168,11 @@ final class StorageRoutes implements AutoCloseable {
             Cid cid,
             @Nullable Duration timeout,
             Function<StorageStatus, CompletionStage<Void>> progress) {
-        Caller caller = exchange.caller();
-        var terms = new StorageWait.Terms(cid, timeout, status -> visible(caller, cid, status), progress);
-        int waits = waitsOfUsers.merge(caller.user(), 1, Integer::sum);
-        return stored.call(pins -> {
-                    if (waits > MAX_WAITS_OF_USER && !CallerPart.isOperator(caller)) {
-                        throw new ClusterException(
-                                ErrorCode.UNAVAILABLE,
-                                "cannot wait for " + cid + ": you have " + MAX_WAITS_OF_USER
-                                        + " waits open, which is the limit for a user; the pin stays, so wait for it again later");
-                    }
-                    StorageWatch watch = pins.watch(cid);
-                    exchange.onStop(watch::close);
-                    return new StorageWait(executors, workers, watch, terms).run();
-                })
-                .whenComplete((done, failure) ->
-                        waitsOfUsers.computeIfPresent(caller.user(), (name, open) -> open == 1 ? null : open - 1));
-    }
-
-    private StorageStatus visible(Caller caller, Cid cid, StorageStatus status) {
-        return CallerPart.isOperator(caller)
-                ? status
-                : requests.get().view(caller).visible(cid, status);
+        return waits.follow(exchange.caller(), cid, timeout, exchange::onStop, progress);
     }
 
     @Override
     public void close() {
-        workers.close();
+        waits.close();
     }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.StorageWaits;
 import org.pinion.json.model.names.PublishProgress;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -127,7 +128,7 @@ final class VersionedAdd {
             held.value(json -> held.records().added(json, previous, false, Map.of()))
                     .raw('\n');
             if (held.size() >= MAX_HELD_BYTES
-                    || isSilentFor(exchange.isCommitted() ? FLUSH_INTERVAL : StorageWait.KEEP_ALIVE)) {
+                    || isSilentFor(exchange.isCommitted() ? FLUSH_INTERVAL : StorageWaits.KEEP_ALIVE)) {
                 flush();
             }
         }
@@ -142,7 +143,7 @@ final class VersionedAdd {
             if (report.switched()) {
                 return report;
             }
-            if (isSilentFor(StorageWait.KEEP_ALIVE)) {
+            if (isSilentFor(StorageWaits.KEEP_ALIVE)) {
                 held.raw('\n');
                 flush();
             }

@@ -38,6 +38,7 @@ class SensitiveHandlerTest {
         "GET, '', host, unix, true",
         "GET, 127.0.0.1, sec-fetch-site, same-origin, true",
         "GET, 127.0.0.1, host, rebound.example.org:9094, false",
+        "HEAD, 127.0.0.1, host, rebound.example.org:9094, false",
         "GET, 127.0.0.1, origin, http://127.0.0.1:8080, false"
     })
     void onlyDirectClientsOnThisMachineAreLocal(

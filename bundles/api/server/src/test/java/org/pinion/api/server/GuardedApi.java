@@ -34,11 +34,13 @@ import org.pinion.spi.access.Requirement;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.AccessSettings;
+import org.pinion.spi.http.ApiAuthenticator;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Part;
 
 /** An API with one route for each kind of requirement, and an authenticator whose tokens a test sets. */
 final class GuardedApi implements HttpApi, Authenticator {
@@ -62,6 +64,8 @@ final class GuardedApi implements HttpApi, Authenticator {
     volatile boolean blocks;
     volatile boolean revocable = true;
     volatile boolean hasFallback;
+    volatile @Nullable Part<ApiAuthenticator> own;
+    volatile @Nullable ClusterException reported;
     volatile @Nullable RuntimeException failure;
 
     /** Creates a token of the user ada, and returns its header line. */
@@ -131,6 +135,7 @@ final class GuardedApi implements HttpApi, Authenticator {
     @Override
     public List<Route> routes() {
         return List.of(
+                new Route("OwnHead", "HEAD", "/all", call -> text(call, 202, "")),
                 new Route("Open", "GET", "/open", GuardedApi::describe),
                 new Route("Mine", "GET", "/mine", (NonBlockingHandler) GuardedApi::describe),
                 new Route("All", "GET", "/all", GuardedApi::describe),
@@ -200,5 +205,16 @@ final class GuardedApi implements HttpApi, Authenticator {
     @Override
     public void fail(Exchange exchange, int status, String message) {
         var unused = text(exchange, status, status + ": " + message);
+    }
+
+    @Override
+    public void fail(Exchange exchange, ClusterException error) {
+        reported = error;
+        HttpApi.super.fail(exchange, error);
+    }
+
+    @Override
+    public Optional<Part<ApiAuthenticator>> authenticator() {
+        return Optional.ofNullable(own);
     }
 }

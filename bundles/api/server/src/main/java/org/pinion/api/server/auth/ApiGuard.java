@@ -26,7 +26,9 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.AccessSettings;
+import org.pinion.spi.http.ApiAuthenticator;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.part.Part;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,12 +45,31 @@ public final class ApiGuard {
     private final AccessControl access;
     private final AccessSettings settings;
     private final RequestAuthenticator operators;
+    private final @Nullable OwnAuthentication own;
 
     /** Creates the guard of an API whose {@code basic_auth_credentials} are {@code passwords}. */
     public ApiGuard(AccessControl access, AccessSettings settings, Map<String, String> passwords) {
         this.access = access;
         this.settings = settings;
         this.operators = new RequestAuthenticator(passwords, access.clock());
+        this.own = null;
+    }
+
+    private ApiGuard(ApiGuard base, Part<ApiAuthenticator> authenticator) {
+        this.access = base.access;
+        this.settings = base.settings;
+        this.operators = base.operators;
+        this.own = new OwnAuthentication(access, authenticator);
+    }
+
+    /** A guard that accepts only the credentials of an API's own authenticator. */
+    public ApiGuard with(Part<ApiAuthenticator> authenticator) {
+        return new ApiGuard(this, authenticator);
+    }
+
+    /** Whether this guard comes from {@link #with}. */
+    public boolean hasOwnAuthenticator() {
+        return own != null;
     }
 
     private boolean isRequired() {
@@ -62,6 +83,9 @@ public final class ApiGuard {
 
     /** Whether {@link #decide} may block for a request with this header {@code Authorization}. */
     public boolean mayBlock(@Nullable String authorization, boolean needsCaller) {
+        if (own != null) {
+            return true;
+        }
         if (!isRequired() || (authorization == null && !needsCaller)) {
             return false;
         }
@@ -76,6 +100,9 @@ public final class ApiGuard {
 
     /** Decides about a new request. A route that requires nothing is served to a caller with wrong credentials, too. */
     public Decision decide(Exchange.Request request, Requirement requirement) {
+        if (own != null) {
+            return authorize(own.authenticate(request, client(request)), requirement);
+        }
         if (settings.authentication() == AccessSettings.Authentication.AUTO && !operators.isRequired()) {
             Optional<String> closed = access.joining();
             if (closed.isPresent() || access.isUndecided()) {
@@ -94,15 +121,21 @@ public final class ApiGuard {
         if (optional && credential.header().isEmpty()) {
             return ANONYMOUS;
         }
-        Decision decision = authenticateWithinLimit(credential, request);
+        return authorize(authenticateWithinLimit(credential, request), requirement);
+    }
+
+    private static Decision authorize(Decision decision, Requirement requirement) {
         if (decision.refusal() != null) {
-            return optional ? ANONYMOUS : decision;
+            return requirement.permission() == Permission.NONE ? ANONYMOUS : decision;
         }
         return decision.caller().meets(requirement) ? decision : forbidden(decision, requirement);
     }
 
     /** Identifies the caller of a running request again. This is not a login, so the rate limit does not apply. */
-    public Decision recheck(Exchange.Request request) {
+    public Decision recheck(Exchange.Request request, Caller caller) {
+        if (own != null) {
+            return own.recheck(request, caller);
+        }
         return isRequired() ? authenticate(Credential.of(request), request, true) : OPEN;
     }
 
@@ -213,11 +246,11 @@ public final class ApiGuard {
         return Decision.refused(401, message, Map.of("WWW-Authenticate", challenges));
     }
 
-    private static Decision unavailable(String message) {
+    static Decision unavailable(String message) {
         return Decision.refused(503, message, Map.of());
     }
 
-    private static Decision tooManyFailures(String client, long waitSeconds) {
+    static Decision tooManyFailures(String client, long waitSeconds) {
         return Decision.refused(
                 429,
                 "too many failed logins from " + (client.isEmpty() ? "this socket" : client) + "; try again in "

@@ -16,6 +16,7 @@ package org.pinion.api.server.auth;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.Caller;
 
 /**
@@ -47,8 +48,18 @@ public record Decision(
      * An error response.
      *
      * @param headers {@code WWW-Authenticate} or {@code Retry-After}
+     * @param cause what the API's own authenticator has thrown; null for every other refusal
      */
-    public record Refusal(int status, String message, Map<String, List<String>> headers) {}
+    public record Refusal(
+            int status,
+            String message,
+            Map<String, List<String>> headers,
+            @Nullable ClusterException cause) {
+        /** A refusal by the server. */
+        public Refusal(int status, String message, Map<String, List<String>> headers) {
+            this(status, message, headers, null);
+        }
+    }
 
     static Decision accepted(Caller caller, Source source) {
         return new Decision(caller, source, null);

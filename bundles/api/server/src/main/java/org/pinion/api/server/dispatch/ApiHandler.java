@@ -146,7 +146,7 @@ public final class ApiHandler {
     /** The revision is read first, so routes that change meanwhile are read again by the next request. */
     private record Routes(long revision, RouteTable router) {
         static Routes of(HttpApi api) {
-            return new Routes(api.routesRevision(), new RouteTable(api.routes()));
+            return new Routes(api.routesRevision(), new RouteTable(api.routes(), api::derivesHead));
         }
     }
 
@@ -297,6 +297,9 @@ public final class ApiHandler {
             return;
         }
         exchange.present(match.variables(), exchange.request().headers());
+        if (exchange.request().method().equals("HEAD") && route.method().equals("GET")) {
+            exchange.omitBody();
+        }
         runner.run(route, handler(route, route, request, response, exchange), exchange, end);
     }
 
@@ -307,7 +310,7 @@ public final class ApiHandler {
             Optional<MemoryUse> use = api.memoryUse(matched, exchange.request());
             return use.isEmpty()
                     ? route.handler().handle(exchange)
-                    : new ReservingHandler(request, response, exchange, route.handler()).handle(use.get());
+                    : new ReservingHandler(request, response, exchange, route.handler(), use.get()).handle();
         };
     }
 

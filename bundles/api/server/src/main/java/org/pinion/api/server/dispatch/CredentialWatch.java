@@ -93,7 +93,7 @@ final class CredentialWatch {
         watched.forEach((exchange, entry) -> {
             Exchange.Request request = entry.request;
             if (current.mayBlock(request.header("authorization").orElse(null), true) == blocking) {
-                check(exchange, current.recheck(request));
+                check(exchange, current.recheck(request, exchange.caller()));
             }
         });
     }
@@ -101,8 +101,7 @@ final class CredentialWatch {
     private static void check(JettyExchange exchange, Decision now) {
         Decision.Refusal refusal = now.refusal();
         if (refusal != null) {
-            exchange.revoke(
-                    refusal.status() == 401 ? ErrorCode.UNAUTHORIZED : ErrorCode.UNAVAILABLE, refusal.message());
+            exchange.revoke(refusal.status() < 500 ? ErrorCode.UNAUTHORIZED : ErrorCode.UNAVAILABLE, refusal.message());
         } else if (now.source() != Decision.Source.OPEN_API && !now.caller().equals(exchange.caller())) {
             exchange.revoke(
                     ErrorCode.UNAUTHORIZED, "unauthorized: the caller's role has changed; send the request again");

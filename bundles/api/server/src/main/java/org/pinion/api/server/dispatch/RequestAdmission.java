@@ -31,9 +31,11 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.AccessSettings;
+import org.pinion.spi.http.ApiAuthenticator;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Part;
 
 /** Refuses a request of one API, or gives it its caller, and arranges its audit entry and the watch on its credential. Thread-safe. */
 final class RequestAdmission {
@@ -64,7 +66,8 @@ final class RequestAdmission {
             last = new Current(settings, passwords, new ApiGuard(access, settings, passwords));
             current = last;
         }
-        return last.guard;
+        Part<ApiAuthenticator> own = api.authenticator().orElse(null);
+        return own == null ? last.guard : last.guard.with(own);
     }
 
     /** The address of a request's client, also behind a trusted proxy. */
@@ -87,8 +90,12 @@ final class RequestAdmission {
     @Nullable
     Callback admit(
             Request request, RouteTable.Match match, JettyExchange exchange, @Nullable String crossSite, Callback end) {
-        Exchange.Request info = exchange.request();
         ApiGuard guard = guard();
+        if (guard.hasOwnAuthenticator()) {
+            exchange.present(match.variables(), exchange.request().headers());
+            exchange.forbidSharedCaching();
+        }
+        Exchange.Request info = exchange.request();
         if (crossSite != null) {
             runner.refuse(exchange, 403, crossSite, audited(guard, match, exchange, true, end));
             return null;
@@ -102,10 +109,15 @@ final class RequestAdmission {
         if (refusal != null) {
             addHeaders(api.settings().headers(), exchange);
             addHeaders(refusal.headers(), exchange);
-            runner.refuse(exchange, refusal.status(), refusal.message(), audited(guard, match, exchange, true, end));
+            runner.refuse(
+                    exchange,
+                    refusal.status(),
+                    refusal.message(),
+                    refusal.cause(),
+                    audited(guard, match, exchange, true, end));
             return null;
         }
-        if (hasFallback && source != Source.OPEN_API) {
+        if (hasFallback && source != Source.OPEN_API && !guard.hasOwnAuthenticator()) {
             Map<String, List<String>> headers = new LinkedHashMap<>(info.headers());
             headers.remove("authorization");
             exchange.present(info.variables(), headers);
@@ -115,10 +127,13 @@ final class RequestAdmission {
             return end;
         }
         Callback last = audited(guard, match, exchange, AuditedRequest.changes(requirement, match.route()), end);
-        if (requirement.permission() == Permission.NONE) {
-            return last;
-        }
-        Components server = request.getComponents();
+        return requirement.permission() == Permission.NONE
+                ? last
+                : watched(exchange, info, source, request.getComponents(), last);
+    }
+
+    private Callback watched(
+            JettyExchange exchange, Exchange.Request info, Source source, Components server, Callback last) {
         if (source == Source.REVOCABLE) {
             watch.add(exchange, info, server);
         } else {

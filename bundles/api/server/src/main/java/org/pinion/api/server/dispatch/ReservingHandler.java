@@ -22,6 +22,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.pinion.api.server.exchange.JettyExchange;
 import org.pinion.common.OverloadHeaders;
+import org.pinion.common.upload.UploadMemory;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.MemoryUse;
@@ -31,11 +32,6 @@ import org.pinion.spi.observations.Span;
 
 /** Runs a handler once its request has its memory. An upload that waits is not read, so TCP slows its client down. For one request. */
 final class ReservingHandler {
-    /** The blocks that an add keeps until its holders have them, and those that it hashes, looks up and writes meanwhile. */
-    private static final long UPLOAD_BYTES = 6 << 20;
-
-    /** The buffers of the parser and of the response, and the chunk that is being filled. */
-    private static final long FIXED_BYTES = 384 << 10;
 
     private static final long SMALL_BODY_BYTES = 256 << 10;
     private static final long LISTING_BYTES = 256 << 10;
@@ -44,15 +40,17 @@ final class ReservingHandler {
     private final Response response;
     private final JettyExchange exchange;
     private final Route.Handler handler;
+    private final MemoryUse use;
 
-    ReservingHandler(Request request, Response response, JettyExchange exchange, Route.Handler handler) {
+    ReservingHandler(Request request, Response response, JettyExchange exchange, Route.Handler handler, MemoryUse use) {
         this.request = request;
         this.response = response;
         this.exchange = exchange;
         this.handler = handler;
+        this.use = use;
     }
 
-    CompletionStage<Void> handle(MemoryUse use) throws Exception {
+    CompletionStage<Void> handle() throws Exception {
         CompletableFuture<Reservation> wanted =
                 use == MemoryUse.UPLOAD ? reserveUpload() : exchange.reserve(use, LISTING_BYTES);
         if (wanted.isDone()) {
@@ -73,15 +71,11 @@ final class ReservingHandler {
 
     private CompletableFuture<Reservation> reserveUpload() {
         long length = request.getLength();
-        CompletableFuture<Reservation> wanted = exchange.memory()
-                .forUpload(length < 0 ? UPLOAD_BYTES : uploadBytes(length), length >= 0 && length <= SMALL_BODY_BYTES);
+        CompletableFuture<Reservation> wanted =
+                exchange.memory().forUpload(UploadMemory.bytes(length), length >= 0 && length <= SMALL_BODY_BYTES);
         // Most clients announce no length, and a small add spends most of its time waiting for fsync.
-        exchange.onBodyEnd(bytes -> wanted.join().resize(uploadBytes(bytes)));
+        exchange.onBodyEnd(bytes -> wanted.join().resize(UploadMemory.bytes(bytes)));
         return wanted;
-    }
-
-    private static long uploadBytes(long bodyBytes) {
-        return Math.min(UPLOAD_BYTES, FIXED_BYTES + 2 * Math.min(UPLOAD_BYTES, bodyBytes));
     }
 
     /** A client would send its body after a second of silence, and could not send a pipe's content again after a refusal. */
@@ -109,7 +103,10 @@ final class ReservingHandler {
     private CompletionStage<Void> run(CompletableFuture<Reservation> decided) throws Exception {
         Reservation reservation = decided.join();
         try (reservation) {
+            exchange.admittedFor(use);
             return handler.handle(exchange);
+        } finally {
+            exchange.admittedFor(null);
         }
     }
 }

@@ -98,7 +98,9 @@ final class RouteRunner {
             rethrowFatal(failure, last);
         }
         stage.whenComplete((done, failure) -> {
-            if (failure != null) {
+            if (exchange.isCompleteWithoutBody()) {
+                exchange.finish(last);
+            } else if (failure != null) {
                 failed(route, exchange, failure, last);
             } else if (!exchange.streamError().isEmpty() && exchange.prefersErrorResponse()) {
                 String error = exchange.streamError();
@@ -129,7 +131,7 @@ final class RouteRunner {
         log(route, exchange, error, failure);
         if (!exchange.isCommitted() || exchange.prefersErrorResponse()) {
             exchange.reset();
-            refuse(exchange, status, String.valueOf(error.getMessage()), last);
+            refuse(exchange, status, error.getMessage(), error, last);
         } else if (!route.equals(otherwise) && exchange.hasTrailer(ResponseWriter.STREAM_ERROR)) {
             exchange.trailer(ResponseWriter.STREAM_ERROR, String.valueOf(error.getMessage()));
             exchange.finish(last);
@@ -161,10 +163,19 @@ final class RouteRunner {
 
     /** Sends an error response in the API's format. */
     void refuse(JettyExchange exchange, int status, String message, Callback end) {
+        refuse(exchange, status, message, null, end);
+    }
+
+    /** The same for an exception that the API may know; {@code cause} is null if there is none. */
+    void refuse(JettyExchange exchange, int status, String message, @Nullable ClusterException cause, Callback end) {
         exchange.failed(status, message);
         try {
             exchange.allowErrorResponse();
-            api.fail(exchange, status, message);
+            if (cause == null) {
+                api.fail(exchange, status, message);
+            } else {
+                api.fail(exchange, cause);
+            }
             exchange.finish(end);
         } catch (RuntimeException e) {
             LOG.warn("api={} could not respond with status={}: {}", api.name(), status, e.toString());

@@ -18,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.http.Route;
 
@@ -26,8 +28,11 @@ import org.pinion.spi.http.Route;
 final class RouteTable {
     private final List<Entry> entries;
     private final Map<String, List<Entry>> byMethod;
+    private final Predicate<Route> derivesHead;
 
-    RouteTable(List<Route> routes) {
+    /** {@code derivesHead} tells whether a GET route also serves HEAD. */
+    RouteTable(List<Route> routes, Predicate<Route> derivesHead) {
+        this.derivesHead = derivesHead;
         List<Entry> all = new ArrayList<>();
         routes.forEach(route ->
                 all.add(new Entry(route, segments(route.path()), route.path().contains("...}"))));
@@ -52,6 +57,12 @@ final class RouteTable {
                 return new Match(entry.route, variables, false);
             }
         }
+        if (method.equals("HEAD")) {
+            Match get = find("GET", path);
+            if (get.route() != null && derivesHead.test(get.route())) {
+                return get;
+            }
+        }
         // The reference discards a method mismatch when a later route has that method on another path. That decides
         // between 404 and 405.
         boolean wrongMethod = false;
@@ -64,9 +75,9 @@ final class RouteTable {
     /** The methods that have a route for a path, as the value of an {@code Allow} header. */
     String allowed(String path) {
         String[] segments = segments(path);
-        return entries.stream()
-                .filter(entry -> entry.match(segments) != null)
-                .map(entry -> entry.route.method())
+        Stream<String> declared =
+                entries.stream().filter(entry -> entry.match(segments) != null).map(entry -> entry.route.method());
+        return Stream.concat(declared, find("HEAD", path).route() == null ? Stream.empty() : Stream.of("HEAD"))
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));

@@ -59,7 +59,7 @@ public final class StoppedApis {
             List<Route> routes = api.routes().stream()
                     .map(route -> new Route(route.name(), route.method(), route.path(), StoppedApis::none))
                     .toList();
-            absent.put(api.name(), new StoppedApi(List.copyOf(addresses), new RouteTable(routes), null));
+            absent.put(api.name(), new StoppedApi(List.copyOf(addresses), new RouteTable(routes, route -> true), null));
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,6 +55,8 @@ public final class JettyExchange implements Exchange {
     private volatile @Nullable ClusterException stopped;
     private volatile Caller caller = Caller.ANONYMOUS;
     private final RequestOutcome outcome = new RequestOutcome();
+    private volatile @Nullable MemoryUse admittedFor;
+    private boolean omitsBody;
     private boolean revoked;
     private boolean finished;
     private volatile boolean isEventStream;
@@ -100,6 +103,26 @@ public final class JettyExchange implements Exchange {
     @Override
     public CompletableFuture<Reservation> reserve(MemoryUse use, long bytes) {
         return memory.forResponse(use, bytes);
+    }
+
+    @Override
+    public boolean isAdmittedFor(MemoryUse use) {
+        return admittedFor == use;
+    }
+
+    /** Sets the result of {@link #isAdmittedFor}; null once that memory has been returned. */
+    public void admittedFor(@Nullable MemoryUse use) {
+        admittedFor = use;
+    }
+
+    /** Makes the first write send only the head and stop the handler, which would otherwise produce a body that may never end. */
+    public void omitBody() {
+        omitsBody = true;
+    }
+
+    /** Whether the response is complete after {@link #omitBody}, however the handler ends. */
+    public boolean isCompleteWithoutBody() {
+        return omitsBody && writer.isCommitted();
     }
 
     /** Sets what gets the size of the request body once the handler has read all of it. */
@@ -233,17 +256,34 @@ public final class JettyExchange implements Exchange {
         if (!writer.hasTrailer(name)) {
             throw new IllegalArgumentException("trailer was not announced: " + name);
         }
-        writer.trailer(name, value);
+        if (!isCompleteWithoutBody()) {
+            writer.trailer(name, value);
+        }
         return this;
     }
 
     @Override
     public CompletableFuture<Void> write(ByteBuffer data) {
         refuseStopped();
+        if (omitsBody) {
+            return writeHead();
+        }
         int bytes = data.remaining();
         CompletableFuture<Void> write = writer.write(data);
         memory.writing(write, bytes);
         return write;
+    }
+
+    private CompletableFuture<Void> writeHead() {
+        stopped = new ClusterException(ErrorCode.UNAVAILABLE, "the response to HEAD has no body");
+        // On another thread, because the handler does not expect to be stopped from inside its own write.
+        Executor executor = request.getComponents().getExecutor();
+        CompletableFuture<Void> written = writer.write(ByteBuffer.allocate(0));
+        Runnable task = ending;
+        if (task != null) {
+            executor.execute(task);
+        }
+        return written;
     }
 
     @Override

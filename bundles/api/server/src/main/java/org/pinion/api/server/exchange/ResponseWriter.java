@@ -197,7 +197,9 @@ public final class ResponseWriter implements AutoCloseable {
         held = null;
         committed = false;
         status = 200;
-        headers.clear();
+        // An error with status 416 has to state the size of the content.
+        headers.removeIf(
+                header -> !(header.name.equalsIgnoreCase("Content-Range") && header.value.startsWith("bytes */")));
         announced.clear();
         trailers.clear();
     }

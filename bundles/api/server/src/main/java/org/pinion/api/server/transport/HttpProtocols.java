@@ -62,6 +62,8 @@ public final class HttpProtocols {
         http.setRequestHeaderSize(headerBytes(settings) + BEARER_BYTES + lineBytes);
         // the cache would cost each reused connection 100 KB and save only a few short strings
         http.setHeaderCacheSize(0);
+        // Jetty would replace well-known values by its own spelling, which breaks signatures over headers.
+        http.setHeaderCacheCaseSensitive(true);
         http.setIdleTimeout(STALLED.toMillis());
         // Pinion cleans and matches paths itself, by the reference's rules
         http.setUriCompliance(UriCompliance.UNSAFE);

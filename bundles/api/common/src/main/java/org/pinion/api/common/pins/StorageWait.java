@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.api.restapi;
+package org.pinion.api.common.pins;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -30,8 +30,6 @@ import org.pinion.spi.stored.StorageWatch;
 
 /** One request's wait until a pin is stored. Its steps run one after the other on a pool, and it holds no thread between them. */
 final class StorageWait {
-    /** How often a waiting response sends something. Proxies commonly end a connection after 30 or 60 idle seconds. */
-    static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
     /** No event tells that a quota has admitted a user's request. */
     private static final Duration ADMISSION_POLL = Duration.ofMillis(200);
@@ -50,7 +48,7 @@ final class StorageWait {
      *
      * @param timeout null to end successfully with the first status, whatever it is
      * @param visible the status as the caller may see it; may block
-     * @param progress gets each new status, and the same one again after {@link #KEEP_ALIVE}
+     * @param progress gets each new status, and the same one again after {@link StorageWaits#KEEP_ALIVE}
      */
     record Terms(
             Cid cid,
@@ -68,7 +66,7 @@ final class StorageWait {
 
     /** Completes when the pin is stored, and closes the watch at any end. */
     CompletionStage<Void> run() {
-        step(KEEP_ALIVE);
+        step(StorageWaits.KEEP_ALIVE);
         return result.whenComplete((done, failure) -> watch.close());
     }
 
@@ -96,13 +94,13 @@ final class StorageWait {
             if (status.hasFailed() || left.isNegative()) {
                 throw status.notStored(terms.cid, timeout);
             }
-            step(Collections.min(
-                    List.of(left, shared.isStored() ? ADMISSION_POLL : KEEP_ALIVE.minus(since(reportedNanos)))));
+            step(Collections.min(List.of(
+                    left, shared.isStored() ? ADMISSION_POLL : StorageWaits.KEEP_ALIVE.minus(since(reportedNanos)))));
         });
     }
 
     private CompletionStage<Void> report(StorageStatus status) {
-        if (status.equals(reported) && since(reportedNanos).compareTo(KEEP_ALIVE) < 0) {
+        if (status.equals(reported) && since(reportedNanos).compareTo(StorageWaits.KEEP_ALIVE) < 0) {
             return CompletableFuture.completedFuture(null);
         }
         reported = status;
