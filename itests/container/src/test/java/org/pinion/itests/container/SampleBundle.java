@@ -26,12 +26,13 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A sample with one source file, which javac and bnd build in the test's process. */
-record SampleBundle(String name, String className) {
-    static final SampleBundle GREETER = new SampleBundle("greeter", "Greeter");
-    static final SampleBundle NOTICES = new SampleBundle("notices", "Notices");
+record SampleBundle(String name, String packageName, String className) {
+    static final SampleBundle GREETER = new SampleBundle("greeter", "greeter", "Greeter");
+    static final SampleBundle NOTICES = new SampleBundle("notices", "notices", "Notices");
+    static final SampleBundle FILE_API = new SampleBundle("file-api", "files", "FileApi");
 
     Path source() {
-        return Path.of("samples", name, "src/main/java/org/example", name, className + ".java");
+        return Path.of("samples", name, "src/main/java/org/example", packageName, className + ".java");
     }
 
     /** Builds the bundle below {@code work}, moves it into the peer's {@code deploy} folder, and returns its path there. */

@@ -46,7 +46,7 @@ import org.pinion.itests.testkit.TestPeer;
 class SamplesTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final List<String> SAMPLES =
-            List.of("load-informer", "rendezvous-allocator", "count-api", "greeter", "notices");
+            List.of("load-informer", "rendezvous-allocator", "count-api", "file-api", "greeter", "notices");
     private static final String GENERATED = "cores-informer";
     /** Types of which one is in use. */
     private static final List<String> SINGLE =
