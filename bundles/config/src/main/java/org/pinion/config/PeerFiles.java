@@ -28,6 +28,7 @@ import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.identity.IdentityFile;
+import org.pinion.config.init.FirstConsensus;
 import org.pinion.config.init.MemberInitializer;
 import org.pinion.config.init.PeerInitializer;
 import org.pinion.config.listeners.BindCheck;
@@ -76,6 +77,9 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
         LoadedConfig loaded = flags.containsKey(DaemonFlags.LAUNCHING) && IdentityFile.isPlausible(folder, environment)
                 ? LoadedConfig.withoutIdentity(folder, environment, daemon, JarSchemas.of(folder))
                 : LoadedConfig.of(folder, environment, daemon);
+        if (flags.containsKey(DaemonFlags.LAUNCHING) || flags.containsKey(DaemonFlags.IMPORTING)) {
+            loaded = FirstConsensus.adopt(loaded, daemon);
+        }
         ComponentSelection selection = ComponentSelection.of(loaded, daemon);
         List<String> notes = new ArrayList<>(loaded.notes());
         loaded.schema().problems().forEach(problem -> notes.add("warning: " + problem));

@@ -228,8 +228,10 @@ public final class ComponentSelection {
         }
         if (!wanted.isEmpty() && !found.contains("consensus." + wanted)) {
             faults.add("--consensus " + wanted + ": " + loaded.origin() + " has no section consensus." + wanted
-                    + "; make a file with one: ipfs-cluster-service --config " + loaded.folder() + " init --consensus "
-                    + wanted);
+                    + "; leave the flag out, or change the consensus: run \"state export\" if the peer has pins, put"
+                    + " \"consensus\": {\"" + wanted + "\": "
+                    + (wanted.equals("crdt") ? "{\"trusted_peers\": [...]}" : "{}")
+                    + "} into that file, and run \"state import\"");
             return wanted;
         }
         if (wanted.isEmpty() && found.isEmpty() && !loaded.present("consensus").isEmpty()) {
@@ -316,8 +318,6 @@ public final class ComponentSelection {
         }
         if (!wanted.equals("map") && !wanted.equals("maptracker")) {
             faults.add("--pintracker " + wanted + ": must be stateless or map");
-        } else if (!loaded.has("pin_tracker.maptracker")) {
-            faults.add("--pintracker " + wanted + ": " + loaded.origin() + " has no section pin_tracker.maptracker");
         }
         return "maptracker";
     }

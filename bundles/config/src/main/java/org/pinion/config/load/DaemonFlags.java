@@ -55,6 +55,9 @@ public record DaemonFlags(
     /** Flag of the launcher's check, after which the bundle reads the files again before anything listens. */
     public static final String LAUNCHING = "pinion.launching";
 
+    /** Flag of {@code state import}, which creates a state as the first start does. */
+    public static final String IMPORTING = "pinion.importing";
+
     public static final DaemonFlags NONE =
             new DaemonFlags(List.of(), false, false, false, false, false, false, "", "", "", "");
 

@@ -183,9 +183,8 @@ class ComponentSelectionTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "pinion.consensus|raft|init --consensus raft",
+                "pinion.consensus|raft|leave the flag out",
                 "pinion.consensus|paxos|--consensus paxos: must be crdt or raft",
-                "pinion.pintracker|map|has no section pin_tracker.maptracker",
                 "pinion.pintracker|best|must be stateless or map",
                 "pinion.alloc|numpin|allocator.balanced.allocate_by",
                 "pinion.monitor|basic|must be pubsubmon",

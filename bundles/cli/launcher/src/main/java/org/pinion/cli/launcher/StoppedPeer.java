@@ -96,6 +96,9 @@ public final class StoppedPeer {
             throws IOException {
         try (FolderLock lock = FolderLock.take(folder, program)) {
             Reading reading = Providers.configFiles().read(folder, surroundings.environment(), flags);
+            reading.notes().stream()
+                    .filter(note -> note.startsWith("NOTICE: consensus."))
+                    .forEach(surroundings.err()::println);
             if (!reading.faults().isEmpty()) {
                 throw new CommandFailed(
                         "loading configurations: " + String.join("\nerror loading configurations: ", reading.faults()));

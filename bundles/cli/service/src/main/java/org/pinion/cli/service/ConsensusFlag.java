@@ -25,4 +25,9 @@ final class ConsensusFlag {
     Map<String, String> flags() {
         return name.isEmpty() ? Map.of() : Map.of("pinion.consensus", name);
     }
+
+    /** The same for an import, which also chooses the consensus of a peer without state. */
+    Map<String, String> importFlags() {
+        return name.isEmpty() ? Map.of() : Map.of("pinion.consensus", name, "pinion.importing", "true");
+    }
 }

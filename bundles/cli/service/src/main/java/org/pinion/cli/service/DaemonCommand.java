@@ -78,7 +78,7 @@ final class DaemonCommand implements Callable<Integer> {
     @Mixin
     private NewStoreFlag newStore = new NewStoreFlag();
 
-    @Option(names = "--consensus", description = "select crdt or raft if service.json has both")
+    @Option(names = "--consensus", description = "crdt or raft; a peer without state saves this choice in service.json")
     private @Nullable String consensus;
 
     @Option(names = "--pintracker", hidden = true, description = "stateless or map")

@@ -80,9 +80,9 @@ final class StateCommand {
         void run(OfflineState state, OpenDatastore store, Privacy privacy, Runnable saveOld) throws IOException;
     }
 
-    private void replacePins(ConsensusFlag consensus, NewStoreFlag newStore, String doing, Replacement work)
+    private void replacePins(Map<String, String> consensus, NewStoreFlag newStore, String doing, Replacement work)
             throws IOException {
-        Map<String, String> flags = new HashMap<>(consensus.flags());
+        Map<String, String> flags = new HashMap<>(consensus);
         flags.putAll(newStore.flags(program.surroundings));
         StoppedPeer.open(program.surroundings, ServiceCommand.NAME, program.folder(), flags, doing, (files, store) -> {
             OfflineState state = Providers.one(OfflineState.class, one -> true, "");
@@ -92,8 +92,7 @@ final class StateCommand {
             }
             OfflineRaft raft = new OfflineRaft(
                     program.folder(),
-                    Providers.configFiles()
-                            .settings(program.folder(), program.surroundings.environment(), consensus.flags()));
+                    Providers.configFiles().settings(program.folder(), program.surroundings.environment(), consensus));
             work.run(
                     state,
                     store,
@@ -241,25 +240,26 @@ final class StateCommand {
             RecordsFile found = RecordsFile.of(records, files.isEmpty() ? null : files.get(0));
             RecordsFile source = found != null && (records != null || found.exists()) ? found : null;
             SecretRecovery.Plan recovery = check(source);
-            parent.replacePins(consensus, newStore, "importing state", (state, store, privacy, saveOld) -> {
-                // Records that stay may be newer than the pins.
-                PinChanges changes =
-                        new PinChanges(min, max, peers, source == null && !new RecordPolicies(store).isClean());
-                try (InputStream in = partial || !changes.isNone() ? pins(open(), changes) : open()) {
-                    state.importChecked(store, in, ofPins -> {
-                        privacy.checkImport(ofPins, "set cluster.private to true in service.json");
-                        recovery.store().run();
-                        saveOld.run();
+            parent.replacePins(
+                    consensus.importFlags(), newStore, "importing state", (state, store, privacy, saveOld) -> {
+                        // Records that stay may be newer than the pins.
+                        PinChanges changes =
+                                new PinChanges(min, max, peers, source == null && !new RecordPolicies(store).isClean());
+                        try (InputStream in = partial || !changes.isNone() ? pins(open(), changes) : open()) {
+                            state.importChecked(store, in, ofPins -> {
+                                privacy.checkImport(ofPins, "set cluster.private to true in service.json");
+                                recovery.store().run();
+                                saveOld.run();
+                            });
+                        }
+                        if (source != null) {
+                            ImportedRecords result = source.replace(store);
+                            parent.say("imported " + (result.added() + result.changed() + result.unchanged())
+                                    + " cluster records from " + source);
+                            result.tableLines().forEach(parent::say);
+                        }
+                        parent.say("state successfully imported.  Make sure all peers have consistent states");
                     });
-                }
-                if (source != null) {
-                    ImportedRecords result = source.replace(store);
-                    parent.say("imported " + (result.added() + result.changed() + result.unchanged())
-                            + " cluster records from " + source);
-                    result.tableLines().forEach(parent::say);
-                }
-                parent.say("state successfully imported.  Make sure all peers have consistent states");
-            });
             if (!recovery.warning().isEmpty()) {
                 parent.say("Warning: " + recovery.warning());
             }
@@ -353,7 +353,7 @@ final class StateCommand {
             if (!parent.confirmed(force, question)) {
                 return 0;
             }
-            parent.replacePins(consensus, newStore, "cleaning state", (state, store, privacy, saveOld) -> {
+            parent.replacePins(consensus.flags(), newStore, "cleaning state", (state, store, privacy, saveOld) -> {
                 saveOld.run();
                 state.cleanPins(store);
                 cleanRecords(store);

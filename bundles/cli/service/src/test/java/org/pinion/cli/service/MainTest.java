@@ -405,7 +405,7 @@ class MainTest {
                         "-a",
                         "numpin"))
                 .isEqualTo(1);
-        assertThat(err()).contains("--consensus raft: ", "init --consensus raft", "--alloc numpin: ");
+        assertThat(err()).contains("--alloc numpin: ").doesNotContain("--consensus");
     }
 
     @Test
