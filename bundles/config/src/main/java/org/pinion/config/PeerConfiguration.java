@@ -33,6 +33,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.common.ConfigAdminEdits;
 import org.pinion.common.features.FeatureCatalog;
 import org.pinion.common.features.FeatureChoice;
 import org.pinion.common.features.FeatureSettings;
@@ -157,8 +158,9 @@ public final class PeerConfiguration {
         SettingsCatalog catalog =
                 new SchemaCatalog(() -> started.current().loaded().schema());
         registrations.add(context.registerService(SettingsCatalog.class, catalog, null));
-        registrations.add(context.registerService(
-                SynchronousConfigurationListener.class, new ConfigAdminListener(started, publisher, events), null));
+        ConfigAdminListener edits = new ConfigAdminListener(started, publisher, events);
+        registrations.add(context.registerService(SynchronousConfigurationListener.class, edits, null));
+        registrations.add(context.registerService(ConfigAdminEdits.class, edits, null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
         registrations.add(context.registerService(ConfigReset.class, started, null));
         registrations.add(context.registerService(DiskConfig.class, new ServiceFileDisks(started), null));

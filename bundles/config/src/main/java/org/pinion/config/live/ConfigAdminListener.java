@@ -14,10 +14,16 @@
 package org.pinion.config.live;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Dictionary;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.SynchronousConfigurationListener;
+import org.pinion.common.ConfigAdminEdits;
+import org.pinion.common.Redaction;
 import org.pinion.config.file.ConfigDocument;
 import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.schema.ActiveSection;
@@ -27,7 +33,10 @@ import org.pinion.spi.ClusterException;
  * Treats a change that others make in Config Admin, for example with {@code config:update}, as a change of the running
  * configuration. It runs before the component is notified, and restores the configuration if the change is refused.
  */
-public final class ConfigAdminListener implements SynchronousConfigurationListener {
+public final class ConfigAdminListener implements SynchronousConfigurationListener, ConfigAdminEdits {
+    /** Config Admin calls this listener on the thread that makes the edit. */
+    private static final ThreadLocal<@Nullable List<String>> REFUSALS = new ThreadLocal<>();
+
     private final RunningConfig running;
     private final SectionPublisher publisher;
     private final ConfigLog log;
@@ -75,10 +84,30 @@ public final class ConfigAdminListener implements SynchronousConfigurationListen
             PropertyEdits.apply(document, label, before, properties, current.loaded());
             running.change(label, document);
         } catch (IllegalArgumentException e) {
-            log.restored(pid, current.loaded().origin() + ": " + e.getMessage());
+            refuse(pid, current.loaded().origin() + ": " + e.getMessage());
         } catch (ClusterException e) {
-            log.restored(pid, String.valueOf(e.getMessage()).replace("\n", "; "));
+            refuse(pid, String.valueOf(e.getMessage()).replace("\n", "; "));
         }
         publisher.restore(pid);
+    }
+
+    private void refuse(String pid, String reason) {
+        log.restored(pid, reason);
+        List<String> refusals = REFUSALS.get();
+        if (refusals != null) {
+            refusals.add(Redaction.redact(reason));
+        }
+    }
+
+    @Override
+    public List<String> refusalsOf(Callable<?> edit) throws Exception {
+        List<String> refusals = new ArrayList<>();
+        REFUSALS.set(refusals);
+        try {
+            edit.call();
+            return refusals;
+        } finally {
+            REFUSALS.remove();
+        }
     }
 }

@@ -15,6 +15,7 @@ package org.pinion.config.live;
 
 import java.math.BigDecimal;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Dictionary;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,6 +63,7 @@ final class PropertyEdits {
             applyWithoutSchema(document, label, before, properties);
             return;
         }
+        requireKnown(section, before, properties);
         for (SettingKey key : section.keys()) {
             Object value = properties.get(key.property());
             String name = section.label() + "." + key.path();
@@ -89,6 +91,22 @@ final class PropertyEdits {
                 throw new IllegalArgumentException(
                         name + " = " + shown(value) + ": must be " + key.kind().words() + " (" + e.getMessage() + ")",
                         e);
+            }
+        }
+    }
+
+    /** The value of an unknown property is not shown, because it may be a secret under a misspelled name. */
+    private static void requireKnown(
+            Section section, Map<String, Object> before, Dictionary<String, Object> properties) {
+        List<String> known = section.keys().stream().map(SettingKey::property).toList();
+        for (String name : Collections.list(properties.keys())) {
+            if (!known.contains(name) && !before.containsKey(name) && !SectionPublisher.isFrameworkProperty(name)) {
+                String advice = known.stream()
+                        .filter(property -> property.replace(".", "").equalsIgnoreCase(name.replaceAll("[._-]", "")))
+                        .findFirst()
+                        .map(property -> "its name in Config Admin is " + property)
+                        .orElse("its properties are " + known);
+                throw new IllegalArgumentException(section.label() + " has no property " + name + "; " + advice);
             }
         }
     }

@@ -208,7 +208,10 @@ class LiveConfigTest {
             JsonNode pin = peer.ctlJson("pin", "ls", pinned("one copy"));
             return pin.path("replication_factor_max").asInt() == 1 ? "" : pin.toString();
         });
-        done("config:edit org.pinion.config.cluster; config:property-set replication.factor.min 5; config:update");
+        assertThat(shell(
+                                "config:edit org.pinion.config.cluster; config:property-set replication.factor.min 5; config:update")
+                        .err())
+                .contains("cluster.replication_factor_min = 5: must be ");
         until("the log names file, key, value and range", () -> {
             String log = peer.log();
             boolean told = log.contains("change of org.pinion.config.cluster refused, previous values restored: "
@@ -332,6 +335,17 @@ class LiveConfigTest {
         done("cluster:config-save");
         assertThat(file().get("pin_tracker").has("maptracker")).isFalse();
         cluster.awaitStatus(peer, pinned("after the swap"), "pinned", 2);
+    }
+
+    @Test
+    void anUnknownPropertyIsRefusedWithTheRightName() {
+        Program.Result misspelled = shell("config:property-set -p org.pinion.informer.disk metric_ttl 50s");
+        Program.Result unknown = shell("config:property-append -p org.pinion.informer.disk colour hunter2");
+
+        assertThat(misspelled.exitCode()).isEqualTo(1);
+        assertThat(misspelled.err()).contains("no property metric_ttl; its name in Config Admin is metric.ttl");
+        assertThat(unknown.err()).contains("no property colour", "metric.type").doesNotContain("hunter2");
+        assertThat(done("config:property-list -p org.pinion.informer.disk")).doesNotContain("50s", "colour");
     }
 
     @Test

@@ -90,8 +90,9 @@ class LivePagesTest {
         }
 
         assertThat(home.resolve("weather.txt")).as("after the refusal").hasContent("7");
-        shell("config:edit org.pinion.informer.weather; config:property-set station.id 0; config:update")
-                .expectSuccess();
+        assertThat(shell("config:edit org.pinion.informer.weather; config:property-set station.id 0; config:update")
+                        .err())
+                .contains("informer.weather refused");
         Await.until(
                 "config:update is refused",
                 LIMIT,
