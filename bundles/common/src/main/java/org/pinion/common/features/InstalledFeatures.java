@@ -15,6 +15,7 @@ package org.pinion.common.features;
 
 import java.util.Arrays;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -25,11 +26,25 @@ public final class InstalledFeatures {
 
     /** Whether the framework that runs {@code caller} lacks the feature's bundle; false outside of a framework. */
     public static boolean lacks(Class<?> caller, String feature) {
-        Bundle own = FrameworkUtil.getBundle(caller);
-        BundleContext context = own == null ? null : own.getBundleContext();
+        BundleContext context = contextOf(caller);
         return context != null
                 && Arrays.stream(context.getBundles())
                         .map(bundle -> FeatureCatalog.ofBundle(String.valueOf(bundle.getSymbolicName())))
                         .noneMatch(Optional.of(feature)::equals);
+    }
+
+    /** Whether the feature's bundle is installed and provides no service; false outside of a framework. */
+    public static boolean isIdle(Class<?> caller, String feature) {
+        BundleContext context = contextOf(caller);
+        return context != null
+                && Arrays.stream(context.getBundles())
+                        .filter(bundle -> FeatureCatalog.ofBundle(String.valueOf(bundle.getSymbolicName()))
+                                .equals(Optional.of(feature)))
+                        .anyMatch(bundle -> bundle.getRegisteredServices() == null);
+    }
+
+    private static @Nullable BundleContext contextOf(Class<?> caller) {
+        Bundle own = FrameworkUtil.getBundle(caller);
+        return own == null ? null : own.getBundleContext();
     }
 }

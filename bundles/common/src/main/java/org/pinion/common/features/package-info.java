@@ -13,7 +13,7 @@
  */
 /** Pinion's Karaf features: their groups and profiles, the set that a peer's settings choose, and the messages about absent ones. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.common.features;
 

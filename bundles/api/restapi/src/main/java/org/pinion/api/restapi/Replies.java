@@ -13,6 +13,7 @@
  */
 package org.pinion.api.restapi;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -145,10 +146,15 @@ final class Replies {
         }
     }
 
-    /** The message for a path that has no route. It names the feature that would serve it, if that is not installed. */
+    /** The message for a path that has no route. It names the feature that would serve it, if that is not installed, or the console's switch. */
     static String unknownRoute(String path) {
-        return FeatureEndpoints.ofPath(path)
-                .filter(feature -> InstalledFeatures.lacks(Replies.class, feature))
+        Optional<String> owner = FeatureEndpoints.ofPath(path);
+        if (owner.equals(Optional.of("pinion-api-webui")) && InstalledFeatures.isIdle(Replies.class, owner.get())) {
+            // Setting a default adds the section too, and unlike '{}' it needs no quotes that JSON would escape.
+            return "the console is not running; to switch it on, run on the peer's machine: ipfs-cluster-service shell"
+                    + " -c 'cluster:config-set api.webui.change_settings users; cluster:config-save'";
+        }
+        return owner.filter(feature -> InstalledFeatures.lacks(Replies.class, feature))
                 .map(feature -> FeatureCatalog.needs("this request", feature))
                 .orElse("not found");
     }
