@@ -96,6 +96,7 @@
     <module>bundles/api/restapi</module>
     <module>bundles/api/pinsvcapi</module>
     <module>bundles/api/webui</module>
+    <module>bundles/api/ssh</module>
     <module>bundles/api/common</module>
     <module>bundles/api/kuborpc</module>
     <module>bundles/api/gateway</module>
@@ -214,6 +215,7 @@
     <snakeyaml.version>3.2</snakeyaml.version>
     <slf4j.version>2.0.17</slf4j.version>
     <spotbugs.version>4.10.5</spotbugs.version>
+    <sshd.version>2.19.0</sshd.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
   </properties>
 

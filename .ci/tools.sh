@@ -38,6 +38,9 @@ fetch_debian_packages() {
         # SocketsTest records the system calls.
         command -v strace >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends strace >/dev/null ||
             warn "strace cannot be installed"
+        # The client of SshConsoleTest.
+        command -v ssh >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openssh-client >/dev/null ||
+            warn "openssh-client cannot be installed"
         # The other shells for which ipfs-cluster-ctl has completions.
         { command -v zsh && command -v fish; } >/dev/null ||
             DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends zsh fish >/dev/null ||

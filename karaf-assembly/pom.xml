@@ -101,6 +101,9 @@
               <bootFeatures>
                 <feature>pinion</feature>
               </bootFeatures>
+              <installedFeatures>
+                <feature>pinion-api-ssh</feature>
+              </installedFeatures>
             </configuration>
           </execution>
         </executions>
@@ -159,6 +162,14 @@
       </plugin>
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
+        <!-- For SampleBundles.java. -->
+        <dependencies>
+          <dependency>
+            <groupId>biz.aQute.bnd</groupId>
+            <artifactId>biz.aQute.bndlib</artifactId>
+            <version>${bnd.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>layout</id>
@@ -168,7 +179,7 @@
             </goals>
             <configuration>
               <target>
-                <ant antfile="${project.basedir}/layout.xml" />
+                <ant antfile="${project.basedir}/layout.xml" inheritRefs="true" />
               </target>
             </configuration>
           </execution>

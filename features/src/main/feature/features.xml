@@ -476,6 +476,13 @@
     <feature>pinion-api-restapi</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.webui/${project.version}</bundle>
   </feature>
+  <feature name="pinion-api-ssh" description="Opt-in: the shell over SSH" version="${project.version}">
+    <feature>pinion-access-audit</feature>
+    <feature>pinion-bouncycastle-pkix</feature>
+    <feature>pinion-cli-shell</feature>
+    <bundle start-level="40" dependency="true">mvn:org.apache.sshd/sshd-osgi/${sshd.version}</bundle>
+    <bundle start-level="90">mvn:org.pinion/org.pinion.api.ssh/${project.version}</bundle>
+  </feature>
   <feature name="pinion-api-common" description="The library that the HTTP APIs share" version="${project.version}">
     <details>Also uses, if installed: pinion-access-requests, pinion-names-resolver</details>
     <feature>pinion-contracts</feature>

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * features that need them. The table is generated from features.xml, so that a start parses no XML. Any thread.
  */
 public final class FeatureCatalog {
-    /** The profile that has every feature. */
+    /** The profile that has every feature except the opt-in ones, which only {@code cluster.features} adds. */
     public static final String FULL = "full";
 
     /** The framework property with the features that Karaf boots. Only Pinion's own launcher sets it. */
@@ -43,7 +43,7 @@ public final class FeatureCatalog {
 
     /** The names of all single features. */
     public static List<String> all() {
-        return profile(FULL);
+        return names(PREFIX).stream().map(PREFIX::concat).toList();
     }
 
     /** The features of a profile; empty if there is no such profile. */

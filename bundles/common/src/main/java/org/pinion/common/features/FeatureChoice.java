@@ -27,7 +27,7 @@ import java.util.TreeSet;
  * @param entries the value of {@code cluster.features}: names to add and, after a minus sign, names to remove
  */
 public record FeatureChoice(String profile, Set<String> components, List<String> entries) {
-    /** Every feature. */
+    /** The full profile. */
     public static final FeatureChoice ALL = new FeatureChoice(FeatureCatalog.FULL, Set.of(), List.of());
 
     /** Copies the collections. */

@@ -48,7 +48,7 @@ class FeatureCatalogTest {
 
     @Test
     void theTableIsDerivedFromTheDeclarations() throws Exception {
-        Set<String> all = reached("pinion", false);
+        Set<String> all = singleFeatures();
         StringBuilder text = new StringBuilder("# Generated from features.xml by ./pinion pages.\n");
         declared.forEach((name, feature) -> {
             if (isList(name)) {
@@ -71,11 +71,19 @@ class FeatureCatalogTest {
 
     @Test
     void aFeatureIsNamedAfterItsBundle() {
-        for (String name : reached("pinion", false)) {
+        for (String name : singleFeatures()) {
             assertThat(below(declared.get(name), "bundle"))
                     .as(name)
                     .anyMatch(bundle -> bundle.getTextContent().contains("/org." + name.replace('-', '.') + "/"));
         }
+    }
+
+    private Set<String> singleFeatures() {
+        Set<String> all = reached("pinion", false);
+        declared.keySet().stream()
+                .filter(name -> declared.get(name).getAttribute("description").startsWith("Opt-in: "))
+                .forEach(all::add);
+        return all;
     }
 
     private static String line(String key, Set<String> words) {

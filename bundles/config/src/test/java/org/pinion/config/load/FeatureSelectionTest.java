@@ -47,7 +47,9 @@ class FeatureSelectionTest {
 
     @Test
     void aFileThatChoosesNothingHasEveryFeature() {
-        assertThat(PeerDir.fresh(dir).read(DAEMON).features()).hasSameElementsAs(FeatureCatalog.all());
+        assertThat(PeerDir.fresh(dir).read(DAEMON).features())
+                .hasSameElementsAs(FeatureCatalog.profile(FeatureCatalog.FULL))
+                .doesNotContain("pinion-api-ssh");
     }
 
     @Test

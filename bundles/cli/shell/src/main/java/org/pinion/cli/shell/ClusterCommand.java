@@ -22,6 +22,7 @@ import org.apache.karaf.shell.api.console.Session;
 import org.apache.karaf.shell.support.CommandException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.shell.transport.InProcessTransport;
+import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.TerminalText;
@@ -110,7 +111,7 @@ final class ClusterCommand extends CompletedCommand {
         Running running = Running.of(session);
         running.begin();
         try {
-            run(words, screen, around(process, screen));
+            run(ShellUser.of(session.get(ShellUser.VARIABLE)), words, screen, around(process, screen));
         } catch (ShellFailure e) {
             throw new CommandException(String.valueOf(e.getMessage()), e);
         } finally {
@@ -127,8 +128,8 @@ final class ClusterCommand extends CompletedCommand {
     }
 
     /** Runs with these words. */
-    void run(List<String> words, Screen screen, Surroundings around) {
-        InProcessTransport transport = context.transports().get();
+    void run(ShellUser user, List<String> words, Screen screen, Surroundings around) {
+        InProcessTransport transport = context.transports().get().as(user);
         try (Services found = context.services().get();
                 ClusterClient client = transport.client()) {
             Options parsed = parsed(words);
@@ -136,7 +137,8 @@ final class ClusterCommand extends CompletedCommand {
                 screen.print(PAGES.of(command, options));
             } else {
                 command.action()
-                        .run(new ShellCall(parsed, context.clock(), found, client, transport::upload, screen, around));
+                        .run(new ShellCall(
+                                user, parsed, context.clock(), found, client, transport::upload, screen, around));
             }
         } catch (Screen.Enough seen) {
             return;

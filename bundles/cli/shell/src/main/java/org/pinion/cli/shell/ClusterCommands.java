@@ -88,7 +88,7 @@ public final class ClusterCommands implements CommandSessionListener {
         }
     }
 
-    /** Covers the sessions that do not come through the {@link ShellSocket}, such as those of SSH. */
+    /** Covers the sessions that do not come through the {@link ShellSocket}, such as those of a stock Karaf. */
     @Override
     public void beforeExecute(CommandSession session, CharSequence line) {
         register();

@@ -15,7 +15,6 @@ package org.pinion.cli.shell;
 
 import java.io.IOException;
 import java.util.regex.Pattern;
-import org.pinion.cli.shell.transport.InProcessTransport;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.AuditLog;
@@ -43,8 +42,8 @@ final class ConfigAudit {
             status = ClusterException.of(e).code().httpStatus();
             throw e;
         } finally {
-            AuditEntry entry = InProcessTransport.auditEntry(
-                    action, target, status, status == OK ? "" : "the shell showed the reason");
+            AuditEntry entry =
+                    call.user().auditEntry(action, target, status, status == OK ? "" : "the shell showed the reason");
             call.optionalService(AuditLog.class).ifPresent(log -> log.record(entry));
         }
     }

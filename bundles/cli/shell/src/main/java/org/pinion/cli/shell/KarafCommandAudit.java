@@ -13,20 +13,24 @@
  */
 package org.pinion.cli.shell;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.CommandSessionListener;
+import org.apache.felix.service.command.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
-import org.pinion.cli.shell.transport.InProcessTransport;
+import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.AuditLog;
@@ -35,7 +39,7 @@ import org.pinion.spi.part.Parts;
 
 /**
  * Records Karaf's own commands that change the peer in the audit log. Karaf reports only whole lines, so each such command in
- * a line gets the result of the line. Any thread.
+ * a line gets the result of the line. For a remote user it also records the names of all commands. Any thread.
  */
 @Component(service = CommandSessionListener.class)
 public final class KarafCommandAudit implements CommandSessionListener {
@@ -81,17 +85,41 @@ public final class KarafCommandAudit implements CommandSessionListener {
     /** Stopping the log's own bundle or the peer can only be recorded beforehand. */
     @Override
     public void beforeExecute(CommandSession session, CharSequence line) {
-        record(line, ACCEPTED, KarafCommandAudit::mayStopTheLog);
+        ShellUser user = ShellUser.of(session.get(ShellUser.VARIABLE));
+        AuditLog log = audit.now();
+        // Karaf sets this variable while it runs shell.init.script, which is not the user's input.
+        boolean initializing = session.get("script") instanceof Path;
+        if (log != null && !initializing && !user.equals(ShellUser.LOCAL)) {
+            String names = commandNames(session, line.toString());
+            if (!names.isEmpty()) {
+                log.record(user.auditEntry("Command", names, ACCEPTED, ""));
+            }
+        }
+        record(session, line, ACCEPTED, KarafCommandAudit::mayStopTheLog);
     }
 
     @Override
     public void afterExecute(CommandSession session, CharSequence line, Exception failure) {
-        record(line, ErrorCode.INTERNAL.httpStatus(), entry -> !mayStopTheLog(entry));
+        record(session, line, ErrorCode.INTERNAL.httpStatus(), entry -> !mayStopTheLog(entry));
     }
 
     @Override
     public void afterExecute(CommandSession session, CharSequence line, @Nullable Object result) {
-        record(line, OK, entry -> !mayStopTheLog(entry));
+        record(session, line, OK, entry -> !mayStopTheLog(entry));
+    }
+
+    /** Arguments and unknown words are left out, because they may be secrets. */
+    private static String commandNames(CommandSession session, String line) {
+        return Stream.of(statements(line))
+                .map(statement -> statement.strip().split("\\s+", 2)[0])
+                .filter(name -> name.matches("[\\w:*-]+"))
+                .filter(name -> session.get(name.contains(":") ? name : "*:" + name) instanceof Function)
+                .distinct()
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String[] statements(String line) {
+        return QUOTED.matcher(line).replaceAll("...").split("[;|&\\n{}()]", -1);
     }
 
     private static boolean mayStopTheLog(AuditEntry entry) {
@@ -99,17 +127,19 @@ public final class KarafCommandAudit implements CommandSessionListener {
                 || (entry.target().contains("audit") && entry.action().matches(".*(stop|uninstall|disable)"));
     }
 
-    private void record(CharSequence line, int status, Predicate<AuditEntry> wanted) {
+    private void record(CommandSession session, CharSequence line, int status, Predicate<AuditEntry> wanted) {
         AuditLog log = audit.now();
         if (log != null) {
-            entries(line.toString(), status).stream().filter(wanted).forEach(log::record);
+            entries(ShellUser.of(session.get(ShellUser.VARIABLE)), line.toString(), status).stream()
+                    .filter(wanted)
+                    .forEach(log::record);
         }
     }
 
     /** The arguments of {@code config:*} and quoted ones are left out, because they may be secrets. */
-    static List<AuditEntry> entries(String line, int status) {
+    static List<AuditEntry> entries(ShellUser user, String line, int status) {
         List<AuditEntry> entries = new ArrayList<>();
-        for (String statement : QUOTED.matcher(line).replaceAll("...").split("[;|&\\n{}()]", -1)) {
+        for (String statement : statements(line)) {
             String[] words = statement.strip().split("\\s+", 2);
             String[] name = words[0].split(":", 2);
             String arguments = words.length > 1 ? words[1] : "";
@@ -118,7 +148,7 @@ public final class KarafCommandAudit implements CommandSessionListener {
                     : CHANGES.values().stream().anyMatch(names -> names.contains(name[0]));
             if (changes && !arguments.contains("--help")) {
                 boolean secret = name[0].equals("config") || name[0].startsWith("property-");
-                entries.add(InProcessTransport.auditEntry(
+                entries.add(user.auditEntry(
                         words[0], secret ? "" : arguments, status, status < 400 ? "" : "the shell showed the reason"));
             }
         }

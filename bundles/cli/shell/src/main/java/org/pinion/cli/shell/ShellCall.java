@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Encoding;
@@ -30,10 +31,12 @@ import org.pinion.spi.query.PeerNames;
 /** One run of a command in the process of the peer, through its endpoints or its services. For one thread. */
 final class ShellCall extends ClientRun {
     private final Services services;
+    private final ShellUser user;
     private final Screen screen;
     private final Surroundings around;
 
     ShellCall(
+            ShellUser user,
             Options words,
             InstantSource clock,
             Services services,
@@ -43,6 +46,7 @@ final class ShellCall extends ClientRun {
             Surroundings around) {
         super(words, clock, client, sender, encoding(words), output);
         this.services = services;
+        this.user = user;
         this.screen = output;
         this.around = around;
     }
@@ -55,6 +59,10 @@ final class ShellCall extends ClientRun {
                     + String.join(", ", Encoding.option().words()));
         }
         return encoding;
+    }
+
+    ShellUser user() {
+        return user;
     }
 
     <T> T service(Class<T> type) {

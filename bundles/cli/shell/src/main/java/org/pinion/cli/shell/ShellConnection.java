@@ -29,6 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.karaf.shell.api.console.SessionFactory;
+import org.pinion.cli.shell.transport.ShellUser;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.shell.ShellFrame;
@@ -41,7 +43,9 @@ import org.slf4j.LoggerFactory;
 final class ShellConnection {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.cli.shell");
     /** A client without the key is not listened to for longer. */
-    private static final int MAX_HELLO_BYTES = 256;
+    private static final int MAX_HELLO_BYTES = 512;
+    /** The SSH server sends the key, the user, the credential and the address. */
+    private static final int SSH_HELLO_LINES = 4;
 
     private final SocketChannel channel;
     private final Setting setting;
@@ -133,7 +137,8 @@ final class ShellConnection {
     private boolean greet(InputStream in, OutputStream out) throws IOException {
         ShellFrame hello = ShellFrame.read(in, MAX_HELLO_BYTES);
         byte[] expected = setting.key.getBytes(StandardCharsets.UTF_8);
-        if (hello == null || hello.kind() != Kind.HELLO || !MessageDigest.isEqual(expected, hello.bytes())) {
+        String[] lines = (hello == null || hello.kind() != Kind.HELLO ? "" : hello.text()).split("\n", -1);
+        if (!MessageDigest.isEqual(expected, lines[0].getBytes(StandardCharsets.UTF_8))) {
             LOG.warn("a shell connection without the right key was refused");
             ShellFrame.of(
                             Kind.ERROR,
@@ -142,6 +147,9 @@ final class ShellConnection {
                     .write(out);
             out.flush();
             return false;
+        }
+        if (lines.length == SSH_HELLO_LINES) {
+            session.runAs(new ShellUser(Caller.operator(lines[1], lines[2]), lines[3], "ssh"));
         }
         greeted = true;
         return true;

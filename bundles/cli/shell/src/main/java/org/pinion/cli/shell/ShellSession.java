@@ -35,6 +35,7 @@ import org.apache.karaf.shell.api.console.SessionFactory;
 import org.apache.karaf.shell.support.parsing.CommandLineImpl;
 import org.jline.terminal.Size;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.shell.ShellFrame;
 import org.pinion.spi.shell.ShellFrame.Kind;
@@ -60,6 +61,7 @@ final class ShellSession {
     private @Nullable Session console;
     private @Nullable SocketTerminal terminal;
     private volatile @Nullable Job interrupted;
+    private ShellUser user = ShellUser.LOCAL;
     private boolean closed;
 
     ShellSession(SessionFactory sessions, FrameQueue frames) {
@@ -69,6 +71,11 @@ final class ShellSession {
 
     /** A session for lines, with its outputs. */
     private record Script(Session session, PrintStream out, PrintStream err) {}
+
+    /** Names the user, before the first command. */
+    synchronized void runAs(ShellUser remote) {
+        user = remote;
+    }
 
     /** A new line of commands, which can be interrupted from now on. */
     synchronized Running line() {
@@ -146,7 +153,8 @@ final class ShellSession {
         }
     }
 
-    private static Session withOwnCommands(Session session) {
+    private Session withOwnCommands(Session session) {
+        session.put(ShellUser.VARIABLE, user);
         session.put(Session.SCOPE, TextCommand.SCOPE + ":" + session.get(Session.SCOPE));
         session.put(UnknownCommand.VARIABLE, new UnknownCommand());
         return session;

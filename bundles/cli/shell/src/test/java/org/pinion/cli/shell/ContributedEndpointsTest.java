@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.CommandRun.Surroundings;
 import org.pinion.client.catalogue.ContributedCommand;
@@ -119,7 +120,11 @@ class ContributedEndpointsTest {
 
     private void run(PrintStream out, String name, String... words) {
         ((ClusterCommand) Objects.requireNonNull(registered.get(name)))
-                .run(List.of(words), new Screen(out, null), new Surroundings(null, false, "", Map.of(), out, false));
+                .run(
+                        ShellUser.LOCAL,
+                        List.of(words),
+                        new Screen(out, null),
+                        new Surroundings(null, false, "", Map.of(), out, false));
     }
 
     private List<String> complete(String... words) {

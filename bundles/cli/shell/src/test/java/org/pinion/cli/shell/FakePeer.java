@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.restapi.PeerEndpoints;
 import org.pinion.cli.shell.transport.InProcessTransport;
+import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.client.catalogue.CommandRun.Surroundings;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -187,7 +188,7 @@ final class FakePeer implements AutoCloseable {
 
     void run(Screen screen, String... words) {
         Surroundings around = new Surroundings(piped, false, "", Map.of(), System.err, false);
-        command(words[0]).run(List.of(words).subList(1, words.length), screen, around);
+        command(words[0]).run(ShellUser.LOCAL, List.of(words).subList(1, words.length), screen, around);
     }
 
     ClusterCommand command(String name) {

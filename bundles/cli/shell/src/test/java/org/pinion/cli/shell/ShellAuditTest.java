@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.AuditEntry;
@@ -114,7 +115,7 @@ class ShellAuditTest {
         String line = "bundle:list | grep 'x; stop 1'; bundle:stop 12 && install x; config:property-set key hunter2;"
                 + " feature:install --help; cluster:pin-add " + CID;
 
-        assertThat(lines(KarafCommandAudit.entries(line, 200)))
+        assertThat(lines(KarafCommandAudit.entries(ShellUser.LOCAL, line, 200)))
                 .containsExactly("bundle:stop 12 200", "install x 200", "config:property-set 200");
     }
 }

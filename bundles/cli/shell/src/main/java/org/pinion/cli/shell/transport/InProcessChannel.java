@@ -45,7 +45,7 @@ final class InProcessChannel implements Transport.Channel {
     }
 
     /** Reads the request and starts its handler, which may block this thread until the response is complete. */
-    void serve(EndpointRegistry endpoints, Part<AuditLog> audit) {
+    void serve(EndpointRegistry endpoints, Part<AuditLog> audit, ShellUser user) {
         PipedExchange exchange;
         try {
             RequestReader reader = new RequestReader(request);
@@ -53,7 +53,7 @@ final class InProcessChannel implements Transport.Channel {
             if (head.header("expect").isPresent()) {
                 var unused = response.write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             }
-            exchange = new PipedExchange(head, reader.body(head), response, workers, closed);
+            exchange = new PipedExchange(user.caller(), head, reader.body(head), response, workers, closed);
         } catch (IOException | RuntimeException e) {
             // the client reports that the connection ended without a response
             request.close();
@@ -67,7 +67,7 @@ final class InProcessChannel implements Transport.Channel {
                     exchange.finish(failure, () -> {
                         AuditLog log = audit.now();
                         if (log != null) {
-                            RequestAudit.record(log, endpoints.endpoints(), exchange);
+                            RequestAudit.record(log, user, endpoints.endpoints(), exchange);
                         }
                     });
                     request.close();

@@ -25,39 +25,41 @@ import org.pinion.client.Transport;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.AuditLog;
-import org.pinion.spi.access.Caller;
 import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.part.Part;
 
 /** Carries the requests of one client to the endpoints of this peer. Any thread. */
 public final class InProcessTransport implements Transport {
-    /** Only the owner of the peer's folder can open the shell. */
-    public static final Caller CALLER = Caller.operator("", "shell");
-
     /** A client needs an address; this one is never dialed. */
     private static final Multiaddr ADDRESS = Multiaddr.parse("/unix/in-process");
 
     private final Part<EndpointRegistry> endpoints;
     private final Part<AuditLog> audit;
     private final Executor workers;
+    private final ShellUser user;
     private final List<FutureTask<?>> uploads = new CopyOnWriteArrayList<>();
 
     /**
-     * Creates a transport.
+     * Creates a transport for the local user.
      *
      * @param workers runs the handlers and uploads, which block
      */
     public InProcessTransport(Part<EndpointRegistry> endpoints, Part<AuditLog> audit, Executor workers) {
+        this(endpoints, audit, workers, ShellUser.LOCAL);
+    }
+
+    private InProcessTransport(
+            Part<EndpointRegistry> endpoints, Part<AuditLog> audit, Executor workers, ShellUser user) {
+        this.user = user;
         this.endpoints = endpoints;
         this.audit = audit;
         this.workers = workers;
     }
 
-    /** An entry for a change that was made in the shell. */
-    public static AuditEntry auditEntry(String action, String target, int status, String message) {
-        return new AuditEntry(CALLER, "local", "shell", action, target, status, message);
+    /** A new transport whose requests are those of another user. */
+    public InProcessTransport as(ShellUser other) {
+        return new InProcessTransport(endpoints, audit, workers, other);
     }
 
     /** A client on this transport. Closing it cancels its requests and uploads. */
@@ -100,7 +102,7 @@ public final class InProcessTransport implements Transport {
                     e);
         }
         InProcessChannel channel = new InProcessChannel(workers);
-        execute(() -> channel.serve(registry, audit));
+        execute(() -> channel.serve(registry, audit, user));
         return channel;
     }
 

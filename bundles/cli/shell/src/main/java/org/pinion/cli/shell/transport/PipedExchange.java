@@ -39,6 +39,7 @@ final class PipedExchange implements Exchange {
     private static final int READ_BYTES = 64 << 10;
     private static final int MAX_ERROR_CHARS = 8192;
 
+    private final Caller caller;
     private final Request request;
     private final InputStream body;
     private final BytePipe response;
@@ -62,7 +63,13 @@ final class PipedExchange implements Exchange {
 
     /** @param abandoned completes when the client closes the connection */
     PipedExchange(
-            Request request, InputStream body, BytePipe response, Executor workers, CompletionStage<Void> abandoned) {
+            Caller caller,
+            Request request,
+            InputStream body,
+            BytePipe response,
+            Executor workers,
+            CompletionStage<Void> abandoned) {
+        this.caller = caller;
         this.request = request;
         this.body = body;
         this.response = response;
@@ -77,7 +84,7 @@ final class PipedExchange implements Exchange {
 
     @Override
     public Caller caller() {
-        return InProcessTransport.CALLER;
+        return caller;
     }
 
     @Override

@@ -31,7 +31,7 @@ final class RequestAudit {
     private RequestAudit() {}
 
     /** Records a finished exchange, unless it only read or found no endpoint. */
-    static void record(AuditLog log, List<Endpoint> endpoints, PipedExchange exchange) {
+    static void record(AuditLog log, ShellUser user, List<Endpoint> endpoints, PipedExchange exchange) {
         Exchange.Request request = exchange.request();
         if (request.method().equals("GET")) {
             return;
@@ -47,7 +47,7 @@ final class RequestAudit {
                     List<String> secrets = endpoint.secretParameters().stream()
                             .flatMap(name -> request.query().getOrDefault(name, List.of()).stream())
                             .toList();
-                    log.record(InProcessTransport.auditEntry(
+                    log.record(user.auditEntry(
                             endpoint.name(),
                             target,
                             ending.status(),
