@@ -64,6 +64,24 @@
       <arg value="${dist}" />
     </java>
 
+    <delete dir="${dist}/samples" />
+    <delete dir="${project.build.directory}/sample-classes" />
+    <path id="samples.path">
+      <fileset dir="${dist}/system/org/pinion" includes="org.pinion.spi/**/*.jar,org.pinion.toolkit/**/*.jar,org.pinion.common/**/*.jar,org.pinion.json/**/*.jar,org.pinion.ipld.*/**/*.jar" />
+      <path refid="maven.compile.classpath" />
+    </path>
+    <java sourcefile="src/main/build/SampleBundles.java" fork="true" failonerror="true">
+      <jvmarg value="-XX:TieredStopAtLevel=1" />
+      <classpath>
+        <fileset dir="${dist}/system/org/slf4j" includes="**/*.jar" />
+        <path refid="maven.plugin.classpath" />
+      </classpath>
+      <arg file="../itests/container/samples" />
+      <arg file="${project.build.directory}/sample-classes" />
+      <arg file="${dist}/samples" />
+      <arg pathref="samples.path" />
+    </java>
+
     <!-- A program's class path is the manifest of one small jar; paths in it are relative to that jar. Ours come first, as
          who looks for a provider opens one jar after the other. -->
     <pathconvert property="programs.path" pathsep=" " dirsep="/">

@@ -42,6 +42,7 @@
 
     <bnd.version>7.5.0</bnd.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <karaf.version>4.4.10</karaf.version>
     <slf4j.version>2.0.17</slf4j.version>
   </properties>
 
@@ -182,4 +183,42 @@ Import-Package: !org.jspecify.annotations, *
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- A feature with the bundle and its libraries, and a KAR that contains them all. -->
+    <profile>
+      <id>kar</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/feature/feature.xml</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.karaf.tooling</groupId>
+            <artifactId>karaf-maven-plugin</artifactId>
+            <version>${karaf.version}</version>
+            <executions>
+              <execution>
+                <id>kar</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>features-generate-descriptor</goal>
+                  <goal>kar</goal>
+                </goals>
+                <configuration>
+                  <includeProjectArtifact>true</includeProjectArtifact>
+                  <ignoreScopeProvided>true</ignoreScopeProvided>
+                  <ignoreDependencyFlag>true</ignoreDependencyFlag>
+                  <!-- By default the KAR would also have the bundle's classes as loose files. -->
+                  <resourcesDir>${project.basedir}/src/main/kar</resourcesDir>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

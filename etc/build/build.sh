@@ -137,7 +137,8 @@ record_commit() {
 build_distribution() {
     build_bundles && build_manual || return
     if [ ! -e "$dist/lib/programs/stamp" ] ||
-        changed_since distribution "$stamps/bundles" etc/karaf features/{pom.xml,src} karaf-assembly/{*.xml,src,programs/pom.xml}; then
+        changed_since distribution "$stamps/bundles" etc/karaf features/{pom.xml,src} karaf-assembly/{*.xml,src,programs/pom.xml} \
+            itests/container/samples/*/src/main; then
         rm -rf "$stamps/distribution" karaf-assembly/{,programs/}target
         stamped distribution step "assembling the distribution" \
             maven -Pmain-only -Dassembly.skipAssembly install -pl features,karaf-assembly/programs,karaf-assembly || return

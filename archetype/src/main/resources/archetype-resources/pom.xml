@@ -12,4 +12,24 @@
   <groupId>${groupId}</groupId>
   <artifactId>${artifactId}</artifactId>
   <version>${version}</version>
+
+  <name>${artifactId}</name>
+  <description>The ${type} ${name}</description>
+
+  <!-- Fill these in, but do not delete them: Maven would then inherit Pinion's own. -->
+  <url />
+  <licenses>
+    <license>
+      <name>${license}</name>
+    </license>
+  </licenses>
+  <developers>
+    <developer>
+      <id>${groupId}</id>
+    </developer>
+  </developers>
+  <scm>
+    <connection />
+    <url />
+  </scm>
 </project>

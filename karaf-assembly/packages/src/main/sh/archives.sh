@@ -66,7 +66,7 @@ for program in ipfs-cluster-service ipfs-cluster-follow ipfs-cluster-ctl; do
         # What a client of the API needs, the one over libp2p included.
         find "$folder/system" -type f -regextype posix-extended ! -regex "$client" -delete
         find "$folder/bin" -type f ! -name "$program" -delete
-        rm -r "${folder:?}"/{etc,lib/boot,lib/jdk9plus}
+        rm -r "${folder:?}"/{etc,lib/boot,lib/jdk9plus,samples}
         find "$folder/system" -type d -empty -delete
     fi
     ln -s "bin/$program" "$folder/$program"

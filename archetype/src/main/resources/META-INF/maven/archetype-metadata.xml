@@ -13,6 +13,10 @@
     <requiredProperty key="className">
       <defaultValue>${name.substring(0,1).toUpperCase()}${name.substring(1)}</defaultValue>
     </requiredProperty>
+    <!-- The SPDX identifier of the project's licence, such as MIT. -->
+    <requiredProperty key="license">
+      <defaultValue>NOASSERTION</defaultValue>
+    </requiredProperty>
   </requiredProperties>
   <fileSets>
     <fileSet filtered="true" packaged="true">
@@ -23,6 +27,9 @@
     </fileSet>
     <fileSet filtered="true">
       <directory>src/main/resources</directory>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/feature</directory>
     </fileSet>
   </fileSets>
 </archetype-descriptor>

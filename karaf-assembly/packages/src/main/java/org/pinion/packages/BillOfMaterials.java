@@ -100,6 +100,7 @@ public final class BillOfMaterials {
         try (Stream<Path> files = Files.walk(distribution)) {
             jars = files.filter(file -> file.toString().endsWith(".jar"))
                     .filter(file -> !file.startsWith(distribution.resolve("lib/programs")))
+                    .filter(file -> !file.startsWith(distribution.resolve("samples")))
                     .toList();
         }
         for (Path jar : jars) {

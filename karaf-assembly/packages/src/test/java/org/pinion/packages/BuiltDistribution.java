@@ -35,6 +35,7 @@ final class BuiltDistribution {
         return jarsIn(FOLDER).stream()
                 .filter(jar -> !jar.startsWith(SYSTEM.resolve("org/pinion")))
                 .filter(jar -> !jar.startsWith(FOLDER.resolve("lib/programs")))
+                .filter(jar -> !jar.startsWith(FOLDER.resolve("samples")))
                 .toList();
     }
 

@@ -120,6 +120,7 @@ class NoticesTest {
                         top + "/manual/index.html",
                         top + "/manual/manual.css",
                         top + "/manual/operate/recovery.html",
+                        top + "/samples/greeter.jar",
                         top + "/LICENSE",
                         top + "/NOTICE",
                         top + "/licenses/spdx/BSD-3-Clause.txt");

@@ -28,6 +28,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,6 +114,39 @@ class SamplesTest {
     static void stop() {
         if (peer != null) {
             peer.close();
+        }
+    }
+
+    @Test
+    void aGeneratedProjectHasItsOwnNameAndLicenceAndBuildsAKar() throws IOException {
+        String built = folder.resolve("sources/cores-informer/target/cores-informer-1.0.0")
+                .toString();
+        String inside = "repository/org/example/cores-informer/1.0.0/cores-informer-1.0.0";
+        try (JarFile jar = new JarFile(built + ".jar");
+                JarFile kar = new JarFile(built + ".kar")) {
+            var headers = jar.getManifest().getMainAttributes();
+            assertThat(headers.getValue("Bundle-Name")).isEqualTo(GENERATED);
+            assertThat(headers.getValue("Bundle-License")).contains("MIT");
+            assertThat(headers.values().toString()).doesNotContain("Pinion", "pinion.invalid", "Apache");
+            assertThat(kar.stream().map(JarEntry::getName).filter(name -> !name.matches("META-INF/.*|.*/")))
+                    .containsExactlyInAnyOrder(inside + ".jar", inside + "-features.xml");
+        }
+    }
+
+    @Test
+    void theDistributionHasEverySampleWithTheImportsAndComponentsThatItsPomGives() throws IOException {
+        for (String sample : SAMPLES) {
+            try (JarFile shipped = new JarFile(Program.distribution()
+                            .resolve("samples/" + sample + ".jar")
+                            .toFile());
+                    JarFile built = new JarFile(folder.resolve("sources/%1$s/target/%1$s-1.0.0.jar".formatted(sample))
+                            .toFile())) {
+                for (String header :
+                        List.of("Bundle-SymbolicName", "Bundle-Version", "Import-Package", "Service-Component")) {
+                    assertThat(shipped.getManifest().getMainAttributes().getValue(header))
+                            .isEqualTo(built.getManifest().getMainAttributes().getValue(header));
+                }
+            }
         }
     }
 
