@@ -79,10 +79,10 @@ final class PluginAgent {
     private Applied apply(String name, @Nullable PluginRevision revision) {
         PluginRelease release = revision == null ? null : revision.release();
         if (revision == null || release == null) {
-            return uninstall(name, revision == null ? "" : revision.user());
+            return uninstall(name, revision);
         }
         if (!services.participation().isSelected(release)) {
-            Applied removed = uninstall(name, revision.user());
+            Applied removed = uninstall(name, revision);
             return removed.result() == Result.FAILED ? removed : new Applied(Result.EXCLUDED, NOT_SELECTED);
         }
         PluginReceipt receipt = folder.receipt(name);
@@ -175,22 +175,30 @@ final class PluginAgent {
         }
     }
 
-    private Applied uninstall(String name, String user) {
+    private Applied uninstall(String name, @Nullable PluginRevision cause) {
+        String id = cause == null ? "" : cause.id();
         PluginReceipt receipt = folder.receipt(name);
         if (receipt.installed() == null
                 && !receipt.isDirty()
                 && installer.deployment(name).isEmpty()) {
             return new Applied(Result.UNCHANGED, name + " is not installed");
         }
+        if (receipt.hasFailed(id)) {
+            return new Applied(Result.FAILED, receipt.failure());
+        }
         Optional<String> need = installer.whyNeeded(name);
         if (need.isPresent()) {
             deferrals.put(name, need.get());
             return new Applied(Result.FAILED, need.get());
         }
-        folder.update(name, last -> last.succeeded(null).trying(""));
-        installer.change(name, null, false);
+        folder.update(name, last -> last.trying(id));
+        try {
+            installer.change(name, null, false);
+        } catch (ClusterException e) {
+            return undo(name, String.valueOf(e.getMessage()));
+        }
         folder.update(name, last -> PluginReceipt.NONE);
-        services.audit().record(user, "PluginUninstall", name, true, "uninstalled");
+        services.audit().record(cause == null ? "" : cause.user(), "PluginUninstall", name, true, "uninstalled");
         return new Applied(Result.CHANGED, name + " is uninstalled");
     }
 
@@ -215,7 +223,7 @@ final class PluginAgent {
                 } else if (installed != null
                         && (seen.contains(name) || services.participation().wasRemoved(installed.origin()))) {
                     // Otherwise the records may just not have arrived.
-                    uninstall(name, "");
+                    uninstall(name, null);
                 }
             }
         } finally {

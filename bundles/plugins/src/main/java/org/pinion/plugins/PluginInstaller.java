@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
@@ -31,6 +32,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.Components;
 import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.PolicySettings;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.Deployments;
@@ -53,6 +55,7 @@ final class PluginInstaller {
     private final Part<Deployments> deployments;
     private final Part<Components> components;
     private final Part<LiveConfig> config;
+    private final Part<PolicySettings> policy;
     private final Part<ServiceComponentRuntime> runtime;
 
     PluginInstaller(PluginFolder folder, ReadinessCheck readiness, Parts parts) {
@@ -61,6 +64,7 @@ final class PluginInstaller {
         deployments = parts.of(Deployments.class);
         components = parts.of(Components.class);
         config = parts.of(LiveConfig.class);
+        policy = parts.of(PolicySettings.class);
         runtime = parts.of(ServiceComponentRuntime.class);
     }
 
@@ -170,7 +174,12 @@ final class PluginInstaller {
                 assigned.addAll(own.keySet());
                 assigned.addAll(adds ? List.of(section) : List.of());
                 folder.update(name, receipt -> receipt.assigning(assigned));
-                assign(section, new PluginSettings(own).asSection());
+                String all = new PluginSettings(own).asSection();
+                own.keySet().removeIf(this::isSetByPolicy);
+                if (adds || !own.isEmpty()) {
+                    config.get().set(section, new PluginSettings(own).asSection());
+                }
+                save(section, all);
             }
         });
     }
@@ -192,7 +201,10 @@ final class PluginInstaller {
 
     private void reset(String key) {
         try {
-            assign(key, "null");
+            if (!isSetByPolicy(key)) {
+                config.get().set(key, "null");
+            }
+            save(key, "null");
         } catch (ClusterException refused) {
             // A key is recorded before it is set, so it may be one that the schema has refused.
             if (isSection(key) || refused.code() != ErrorCode.BAD_REQUEST) {
@@ -212,8 +224,14 @@ final class PluginInstaller {
         }
     }
 
-    private void assign(String key, String value) {
-        config.get().set(key, value);
+    /** Such a key goes only into the file, because setting it would override the policy. */
+    private boolean isSetByPolicy(String key) {
+        return policy.get().entries().values().stream()
+                .anyMatch(entry -> Stream.concat(entry.values().keySet().stream(), entry.secrets().keySet().stream())
+                        .anyMatch(path -> key.equals(entry.section() + "." + path)));
+    }
+
+    private void save(String key, String value) {
         try {
             config.get().save(key, value);
         } catch (IOException e) {

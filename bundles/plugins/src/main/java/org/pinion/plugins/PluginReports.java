@@ -197,6 +197,7 @@ final class PluginReports implements ProblemSource {
         return problem.look(
                 text.isEmpty()
                         ? null
-                        : "this peer could not install " + text + "; mend the cause, and run \"plugins add\" again");
+                        : "this peer could not apply " + text
+                                + "; mend the cause, and repeat that \"plugins add\" or \"plugins rm\"");
     }
 }

@@ -401,8 +401,16 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
     public synchronized void save(String key, String value) throws IOException {
         String label = AssignedValues.label(key);
         ConfigDocument stored = ConfigDocument.copyOf(file);
-        AssignedValues.parse(key, value, running.loaded().schema().find(label).orElse(null))
-                .forEach((path, json) -> stored.set(label, path, json));
+        if (!key.equals(label) || !value.strip().equals("null")) {
+            if (stored.section(label) == null) {
+                stored.add(label, Map.of());
+            }
+            AssignedValues.parse(
+                            key, value, running.loaded().schema().find(label).orElse(null))
+                    .forEach((path, json) -> stored.set(label, path, json));
+        } else if (stored.section(label) != null) {
+            stored.remove(label);
+        }
         save(stored);
     }
 

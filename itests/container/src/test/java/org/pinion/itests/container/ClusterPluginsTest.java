@@ -132,6 +132,9 @@ class ClusterPluginsTest {
 
         ctl("config", "set", "api.greeter.salutation", "Moin").expectSuccess();
         awaitGreeting("Moin");
+        Program.Result refused = ctl("plugins", "rm", "greeter");
+        assertThat(refused.out() + refused.err()).contains("rolled back", "config unset api.greeter");
+        awaitGreeting("Moin");
 
         ctl("config", "unset", "api.greeter").expectSuccess();
         String backup = folder.resolve("backup").toString();
@@ -190,6 +193,9 @@ class ClusterPluginsTest {
                     .with("CLUSTER_TOKEN", SharedClusters.ADMIN_TOKEN)
                     .start();
             assertWeather(List.of(late), "2.0.0");
+            assertThat(late.configuration().path("informer").has("weather"))
+                    .as("its section outlasts a restart")
+                    .isTrue();
 
             Set<String> acknowledged = pins.finish();
             assertThat(pins.faults()).isEmpty();
