@@ -49,7 +49,10 @@ public final class FileWalk implements Closeable {
     private static final int MAX_SORTED = 100_000;
 
     private final Deque<Step> left = new ArrayDeque<>();
-    private final Set<Listing> unfinished = ConcurrentHashMap.newKeySet();
+
+    /** Keyed by stream, because linking a record's hash code would delay the start of every upload. */
+    private final Set<DirectoryStream<Path>> unfinished = ConcurrentHashMap.newKeySet();
+
     private final FileSelection selection;
     private final Consumer<Path> leftOut;
     private final int maxSorted;
@@ -173,7 +176,7 @@ public final class FileWalk implements Closeable {
     private void list(Path path, Folder folder) throws IOException {
         DirectoryStream<Path> stream = Files.newDirectoryStream(path);
         Listing listing = new Listing(path, folder, stream, stream.iterator());
-        unfinished.add(listing);
+        unfinished.add(stream);
         readPart(listing);
     }
 
@@ -197,7 +200,7 @@ public final class FileWalk implements Closeable {
             if (hasMore) {
                 left.addFirst(listing);
             } else {
-                unfinished.remove(listing);
+                unfinished.remove(listing.stream);
                 listing.stream.close();
             }
         }
@@ -209,8 +212,8 @@ public final class FileWalk implements Closeable {
     @Override
     public void close() throws IOException {
         closed = true;
-        for (Listing listing : unfinished) {
-            listing.stream.close();
+        for (DirectoryStream<Path> stream : unfinished) {
+            stream.close();
         }
     }
 

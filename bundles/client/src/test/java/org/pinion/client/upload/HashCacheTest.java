@@ -32,6 +32,7 @@ import org.pinion.client.add.UploadListener;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.json.model.content.FoundBlocks;
+import org.pinion.spi.adder.AddParams;
 
 class HashCacheTest {
     private static final Cid CID = Cid.v1(Cid.RAW, Multihash.sha256(new byte[1]));
@@ -105,7 +106,7 @@ class HashCacheTest {
                             cache,
                             cids -> new FoundBlocks(List.of(cluster.get(cids.get(0))), List.of()),
                             UploadListener.NONE)
-                    .run(new FileTree(List.of(file), false, false).walk());
+                    .run(new FileTree(List.of(file), false, false).walk(), AddParams.DEFAULT);
 
             assertThat(cache.isEmpty()).isEqualTo(!hasLeaf);
         }
