@@ -34,6 +34,7 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -220,6 +221,7 @@ class PluginRolloutTest {
     }
 
     /** One of the three is the coordinator. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void aPluginThatEndsAProcessGoesNoFurther(int victim) {
