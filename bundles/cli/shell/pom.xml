@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.toolkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.ipld.multiformats</artifactId>
     </dependency>
     <dependency>

@@ -536,10 +536,11 @@
     <bundle start-level="85">mvn:org.pinion/org.pinion.cli.catalogue/${project.version}</bundle>
   </feature>
   <feature name="pinion-cli-shell" description="The cluster:* commands, and the socket for ipfs-cluster-service shell" version="${project.version}">
-    <details>Also uses, if installed: pinion-access-audit</details>
+    <details>Also uses, if installed: pinion-access-audit, pinion-supervision</details>
     <feature>pinion-events</feature>
     <feature>pinion-shell</feature>
     <feature>pinion-cli-catalogue</feature>
+    <feature>pinion-toolkit</feature>
     <bundle start-level="90">mvn:org.pinion/org.pinion.cli.shell/${project.version}</bundle>
   </feature>
 

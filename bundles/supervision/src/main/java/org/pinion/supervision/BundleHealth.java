@@ -67,10 +67,13 @@ record BundleHealth(BundleContext context, ServiceComponentRuntime runtime, Hang
                 .findFirst();
     }
 
-    /** The hang that keeps one of the bundles from being uninstalled. */
-    Optional<String> blockedStop(List<Bundle> bundles) {
+    /** The hang that keeps one of the bundles from being uninstalled. Once that is overdue, any hang of a stopping bundle counts. */
+    Optional<String> blockedStop(List<Bundle> bundles, boolean isOverdue) {
         return bundles.stream()
-                .flatMap(bundle -> hangs.lockingHangOf(bundle).stream())
+                .flatMap(bundle -> (isOverdue && bundle.getState() == Bundle.STOPPING
+                                ? hangs.hangOf(bundle.getBundleId())
+                                : hangs.lockingHangOf(bundle))
+                        .stream())
                 .findFirst();
     }
 }

@@ -115,7 +115,7 @@ public final class DeployFolder implements Deployments, ProblemSource {
             installed = 31 * installed + bundle.getBundleId();
         }
         advance(installed);
-        features.restore(installed, workers);
+        features.restore(installed);
         if (!files.isEmpty() || !problems.isEmpty()) {
             report();
         }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -34,6 +35,8 @@ import org.pinion.toolkit.internal.Deployments.State;
  */
 final class DeployedFile {
     private static final String ABSENT = "";
+    /** Half a minute, in which a stop outlasts every timeout of the component runtime. */
+    private static final int PATIENT_POLLS = 120;
 
     private final Path file;
     private final FileInstaller installer;
@@ -80,7 +83,11 @@ final class DeployedFile {
         boolean isSettled = stamp.equals(lastSeen);
         lastSeen = stamp;
         Attempt last = attempt;
-        if (!isSettled || (last != null && last.isInstalling)) {
+        if (last != null && last.isInstalling) {
+            last.polls.incrementAndGet();
+            return;
+        }
+        if (!isSettled) {
             return;
         }
         boolean isChanged = last != null && !last.stamp.equals(stamp);
@@ -96,7 +103,7 @@ final class DeployedFile {
         Attempt last = attempt;
         boolean isCurrent = last != null && last.stamp.equals(stamp());
         if (last == null || last.isInstalling || !isCurrent) {
-            return health.blockedStop(bundles)
+            return health.blockedStop(bundles, last != null && last.polls.get() > PATIENT_POLLS)
                     .map(reason -> deployment(State.FAILED, reason + "; restart the peer"))
                     .orElse(deployment(
                             State.STARTING, "it is being " + (Files.exists(file) ? "installed" : "uninstalled")));
@@ -136,6 +143,7 @@ final class DeployedFile {
         final String stamp;
         final long installed;
         final boolean isChanged;
+        final AtomicInteger polls = new AtomicInteger();
         volatile boolean isInstalling = true;
         volatile boolean installFailed;
         volatile boolean isUnresolved;

@@ -72,7 +72,12 @@ final class DroppedFiles {
 
     /** Whether there are plugins that start after Karaf's boot. */
     boolean hasBundles() {
-        return Files.exists(savedFeatures()) || names(folder()).stream().anyMatch(DroppedFiles::isDeployable);
+        for (String name : names(folder())) {
+            if (isDeployable(name)) {
+                return true;
+            }
+        }
+        return Files.exists(savedFeatures());
     }
 
     static boolean isDeployable(String name) {

@@ -21,18 +21,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.karaf.features.FeaturesService;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.common.features.FeatureCatalog;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.toolkit.internal.FeatureChanges;
@@ -46,10 +47,12 @@ import org.slf4j.LoggerFactory;
 public final class FeatureProvisioner implements FeatureChanges, ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.supervision");
     private static final Duration LOCK_LIMIT = Duration.ofMinutes(2);
+    private static final int MAX_THREADS = 16;
 
     private final BundleContext context;
     private final Executors executors;
     private final Path saved;
+    private final Workers workers;
     private final ReentrantLock lock = new ReentrantLock(true);
     private final Map<String, Problem> unresolved = new ConcurrentHashMap<>();
     private volatile boolean isRestoring;
@@ -66,8 +69,14 @@ public final class FeatureProvisioner implements FeatureChanges, ProblemSource {
     public FeatureProvisioner(BundleContext context, @Reference Executors executors) {
         this.context = context;
         this.executors = executors;
+        workers = executors.workers("supervision.features", MAX_THREADS, MAX_THREADS);
         saved = new DroppedFiles(context).savedFeatures();
-        isRestored = context.getProperty(FeatureCatalog.BOOT_PROPERTY) == null || Files.notExists(saved);
+        isRestored = !hasSaved();
+    }
+
+    @Deactivate
+    void close() {
+        workers.close(Duration.ofSeconds(1));
     }
 
     @Override
@@ -94,26 +103,31 @@ public final class FeatureProvisioner implements FeatureChanges, ProblemSource {
 
     @Override
     public boolean forgetUnresolved(String name) throws Exception {
-        return locked(services -> {
-            List<String> entries = unresolved.keySet().stream()
-                    .filter(entry -> SavedFeatures.isNamed(entry, name))
-                    .toList();
-            savedFeatures(services).save(List.of(), entries);
-            return unresolved.keySet().removeAll(entries);
-        });
+        return !unresolved.isEmpty()
+                && locked(services -> {
+                    List<String> entries = unresolved.keySet().stream()
+                            .filter(entry -> SavedFeatures.isNamed(entry, name))
+                            .toList();
+                    savedFeatures(services).save(List.of(), entries);
+                    return unresolved.keySet().removeAll(entries);
+                });
     }
 
     /**
      * Installs the saved features in the background if Karaf lacks them. One thread calls this.
      *
-     * @param installed a hash of the framework's set of bundles; what has failed is tried again when it changes
+     * @param installed a hash of the framework's set of bundles; when it changes, a KAR may have brought or removed a saved feature
      */
-    void restore(long installed, Executor workers) {
-        if (!isRestoring && (!isRestored || (!unresolved.isEmpty() && installed != restoredWith))) {
+    void restore(long installed) {
+        if (!isRestoring && (!isRestored || (installed != restoredWith && hasSaved()))) {
             restoredWith = installed;
             isRestoring = true;
             workers.execute(this::restoreNow);
         }
+    }
+
+    private boolean hasSaved() {
+        return context.getProperty(FeatureCatalog.BOOT_PROPERTY) != null && Files.exists(saved);
     }
 
     private void restoreNow() {
@@ -157,8 +171,13 @@ public final class FeatureProvisioner implements FeatureChanges, ProblemSource {
     }
 
     private <T> T change(Operation<KarafServices, T> operation) throws Exception {
-        return locked(services -> StoppedBundles.keepDuring(
-                context, services.await(FeaturesService.class), () -> operation.apply(services)));
+        return locked(services -> {
+            FeaturesService features = services.await(FeaturesService.class);
+            return StoppedBundles.keepDuring(
+                    context,
+                    features,
+                    () -> FeatureStarter.during(context, features, workers, () -> operation.apply(services)));
+        });
     }
 
     private <T> T locked(Operation<KarafServices, T> operation) throws Exception {

@@ -28,9 +28,11 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
@@ -58,10 +60,12 @@ public final class HangDetector implements ProblemSource {
 
     private final BundleContext context;
     private final Supervisor supervisor;
+    private final ServiceComponentRuntime runtime;
     private final Executors executors;
     private final Map<Thread, RunningCall> calls = new ConcurrentHashMap<>();
     private Map<Bundle, Long> indexed = Map.of();
     private final Map<String, Bundle> owners = new HashMap<>();
+    private final Map<Thread, ServiceRegistration<?>> hooks = new HashMap<>();
     private int polls;
 
     /** A call keeps its bundle, because a replacement of that has the same class names. It has a problem once it is overdue. */
@@ -77,8 +81,13 @@ public final class HangDetector implements ProblemSource {
 
     /** Looks only when it is polled. */
     @Activate
-    public HangDetector(BundleContext context, @Reference Supervisor supervisor, @Reference Executors executors) {
+    public HangDetector(
+            BundleContext context,
+            @Reference Supervisor supervisor,
+            @Reference ServiceComponentRuntime runtime,
+            @Reference Executors executors) {
         this.context = context;
+        this.runtime = runtime;
         this.supervisor = supervisor;
         this.executors = executors;
     }
@@ -106,7 +115,11 @@ public final class HangDetector implements ProblemSource {
                         .ifPresent(frame -> {
                             Bundle bundle = Objects.requireNonNull(
                                     owners.get(LeftThreads.outer(frame.entry().getClassName())));
-                            calls.putIfAbsent(thread, new RunningCall(bundle, frame, executors.nanoTime(), null));
+                            if (calls.putIfAbsent(thread, new RunningCall(bundle, frame, executors.nanoTime(), null))
+                                            == null
+                                    && frame.isActivation()) {
+                                hooks.put(thread, UnbuiltServices.register(context, runtime, bundle, thread, frame));
+                            }
                         }));
     }
 
@@ -117,6 +130,11 @@ public final class HangDetector implements ProblemSource {
         calls.entrySet()
                 .removeIf(call ->
                         !call.getValue().frame.isIn(List.of(call.getKey().getStackTrace())));
+        for (Thread thread : List.copyOf(hooks.keySet())) {
+            if (!calls.containsKey(thread)) {
+                Objects.requireNonNull(hooks.remove(thread)).unregister();
+            }
+        }
         calls.replaceAll((thread, call) -> call.problem == null ? judge(call) : call);
         System.setProperty(
                 HANGING,

@@ -67,6 +67,14 @@ record PluginFrame(StackTraceElement entry, List<StackTraceElement> callers) {
                 .noneMatch(type -> type.startsWith(OURS));
     }
 
+    /** Whether the component runtime is creating the component. */
+    boolean isActivation() {
+        return isLifecycle()
+                && callers.stream()
+                        .takeWhile(frame -> !frame.getClassName().startsWith(FRAMEWORK))
+                        .anyMatch(frame -> frame.getMethodName().equals("createImplementationObject"));
+    }
+
     /** Whether the thread holds a bundle's lock, without which that bundle cannot be uninstalled. */
     boolean locksBundle() {
         return callers.stream()

@@ -64,11 +64,15 @@ record SavedFeatures(Path file, FeaturesService features) {
             }
         }
         for (Feature feature : features.listRequiredFeatures()) {
-            if (!String.valueOf(feature.getRepositoryUrl()).startsWith(OWN_REPOSITORY)) {
+            if (isThirdParty(feature)) {
                 entries.add(FEATURE + feature.getId());
             }
         }
         return entries;
+    }
+
+    static boolean isThirdParty(Feature feature) {
+        return !String.valueOf(feature.getRepositoryUrl()).startsWith(OWN_REPOSITORY);
     }
 
     /** Adds and removes entries. Only the owner can read the file, because a URL may contain a password. */

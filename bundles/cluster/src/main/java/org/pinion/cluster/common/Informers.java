@@ -17,16 +17,27 @@ import static org.osgi.service.component.annotations.ReferenceCardinality.MULTIP
 import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
 import static org.osgi.service.component.annotations.ReferencePolicyOption.GREEDY;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.informer.Informer;
 
 /** The registry of this peer's informers. Any thread. */
-@Component(name = "org.pinion.cluster.Informers", service = Informers.class)
-public final class Informers {
+@Component(
+        name = "org.pinion.cluster.Informers",
+        service = {Informers.class, ProblemSource.class})
+public final class Informers implements ProblemSource {
+    private final Map<Informer, Problem> overdue = new ConcurrentHashMap<>();
     private final List<Informer> all = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Runnable settingsListener = () -> {};
@@ -52,6 +63,31 @@ public final class Informers {
         settingsListener = listener;
     }
 
+    /** Raises a problem for a third party's informer whose measurement does not complete. Pinion's own only wait for the IPFS node. */
+    public void overdue(Informer informer, Duration limit, Instant now) {
+        Bundle bundle = FrameworkUtil.getBundle(informer.getClass());
+        String name = bundle == null ? informer.getClass().getName() : "bundle " + bundle.getSymbolicName();
+        if (all.contains(informer) && !name.startsWith("bundle org.pinion.")) {
+            overdue.put(
+                    informer,
+                    new Problem(
+                            "plugin-hangs",
+                            name + " has not completed a measurement within " + limit.toSeconds()
+                                    + " s; replace or remove the plugin",
+                            now));
+        }
+    }
+
+    /** Ends the problem of an informer, if it has one. */
+    public void measured(Informer informer) {
+        overdue.remove(informer);
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return List.copyOf(overdue.values());
+    }
+
     /** Removes all listeners. */
     public void forgetListeners() {
         listeners.clear();
@@ -70,6 +106,7 @@ public final class Informers {
 
     public void remove(Informer removed) {
         all.remove(removed);
+        overdue.remove(removed);
         listeners.forEach(Runnable::run);
     }
 }

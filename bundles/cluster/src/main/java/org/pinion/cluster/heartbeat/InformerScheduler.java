@@ -130,9 +130,16 @@ final class InformerScheduler implements InformerTrigger {
             remeasure.add(informer);
             return;
         }
-        Cancellable slow = lane.schedule(SLOW, () -> failed(informer, "no response within " + SLOW.toSeconds() + " s"));
-        workers.call("too many concurrent measurements", () -> PluginCalls.call(informer::measure))
-                .thenCompose(answer -> answer)
+        CompletableFuture<CompletableFuture<List<Reading>>> returned =
+                workers.call("too many concurrent measurements", () -> PluginCalls.call(informer::measure));
+        Cancellable slow = lane.schedule(SLOW, () -> {
+            failed(informer, "no response within " + SLOW.toSeconds() + " s");
+            // The supervision reports a call that blocks its thread.
+            if (returned.isDone()) {
+                sources.overdue(informer, SLOW, executors.clock().instant());
+            }
+        });
+        returned.thenCompose(answer -> answer)
                 .whenComplete((all, failure) -> lane.execute(() -> {
                     slow.cancel();
                     measured(informer, all, failure);
@@ -141,6 +148,7 @@ final class InformerScheduler implements InformerTrigger {
 
     private void measured(Informer informer, @Nullable List<Reading> all, @Nullable Throwable failure) {
         measuring.remove(informer);
+        sources.measured(informer);
         boolean changed = remeasure.remove(informer);
         if (!informers.containsKey(informer)) {
             return;

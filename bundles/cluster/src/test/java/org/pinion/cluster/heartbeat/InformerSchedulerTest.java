@@ -86,7 +86,9 @@ class InformerSchedulerTest {
         measuring.measureSoon();
         assertThat(asked[0]).isEqualTo(1);
         assertThat(lines()).singleElement().asString().contains("weather", "no response within 30 s");
+        assertThat(fakes.informers.problems()).singleElement().asString().contains("plugin-hangs", "Stranger");
         never.complete(List.of());
+        assertThat(fakes.informers.problems()).isEmpty();
         assertThat(asked[0]).isEqualTo(2);
     }
 

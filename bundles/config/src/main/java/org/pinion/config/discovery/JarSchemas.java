@@ -82,6 +82,8 @@ public final class JarSchemas {
 
     void deployed(Path folder) {
         jars(folder.resolve("deploy").toFile(), DEPLOY_DEPTH, "");
+        // The KAR files that the peer has unpacked, each a Maven repository.
+        jars(folder.resolve("pinion/karaf/data/kar").toFile(), 2 * DEPLOY_DEPTH, "");
     }
 
     private void jars(File folder, int depth, String bundle) {

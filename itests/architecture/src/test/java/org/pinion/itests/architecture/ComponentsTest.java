@@ -132,6 +132,9 @@ class ComponentsTest {
         assertThat(component.provided())
                 .allMatch(service -> service.startsWith("org.pinion.spi.")
                         || service.startsWith("org.pinion.libp2p.api.")
+                        // The cluster's plugins and the shell install through the supervision.
+                        || service.equals("org.pinion.toolkit.internal.Deployments")
+                        || service.equals("org.pinion.toolkit.internal.FeatureChanges")
                         // The gateway and the content endpoints share it through their library.
                         || service.equals("org.pinion.api.common.ClusterReads")
                         || service.equals("org.apache.felix.service.command.CommandSessionListener")

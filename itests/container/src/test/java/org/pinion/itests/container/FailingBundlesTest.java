@@ -124,7 +124,6 @@ class FailingBundlesTest {
         new Swapping(peer, "pintracker", "stateless", "PinTracker is not available").stopAndStart();
         assertStillWorks();
 
-        // A blocked activation also blocks the deploy folder, which other tests need.
         Files.delete(hold);
         peer.awaitState("allocator", "sleeper", "active");
         takeAway(jar, "sleeper");

@@ -37,13 +37,17 @@ class FailingStartTest {
     }
 
     @Test
-    void aComponentThatThrowsEndsTheProcessWithItsReason() {
+    void aComponentThatThrowsEndsTheProcessWithItsReasonAndIsLeftOutOfTheNextStart() {
         BadBundle bundle = new BadBundle(folder, "thrower")
                 .activating("if (true) throw new IllegalStateException(\"the moon is full\");");
         try (TestPeer peer = peerWith(bundle, "thrower")) {
             peer.startWithoutWaiting();
             assertThat(peer.awaitEnd()).isEqualTo(1);
             assertThat(peer.log()).contains("error creating allocator.thrower component: the moon is full");
+
+            peer.startWithoutWaiting();
+            new PluginHost(peer).await(peer::log, "problem plugin-left-out: bundle thrower .*the moon is full");
+            assertThat(peer.isRunning()).isTrue();
         }
     }
 

@@ -27,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,11 +59,15 @@ class PaxExamTest {
     @EnabledForJreRange(
             maxVersion = 23,
             disabledReason = "a stock Karaf needs a security manager, which Java 24 removed")
-    void aProbeBundlePinsThroughTheExportedContracts() throws Exception {
+    void aProbeBundlePinsThroughTheExportedContractsAndUsesEachDeployer() throws Exception {
         TestPeer peer = new TestPeer("guest", folder.resolve("peer")).init(TestCluster.SECRET, json -> {});
         ExamSystem exam = PaxExamRuntime.createTestSystem(options(peer));
         TestProbeBuilder probe = exam.createProbe();
         TestAddress pin = probe.addTest(ContractProbe.class, "pin");
+        List<TestAddress> deployers = Stream.of("jar", "karWithAWrappedLibrary", "featuresXml")
+                .map(method -> probe.addTest(DeployerProbe.class, method))
+                .toList();
+        buildPlugins();
         TestContainer karaf = PaxExamRuntime.createContainer(exam);
         try {
             start(karaf);
@@ -74,10 +79,23 @@ class PaxExamTest {
             karaf.call(pin);
 
             awaitResponse(peer, "/pins/" + ContractProbe.CONTENT, "\"status\":\"pinned\"");
+            deployers.forEach(karaf::call);
         } finally {
             karaf.stop();
             exam.clear();
         }
+    }
+
+    private void buildPlugins() throws IOException {
+        Files.copy(new TestPlugin(folder, "plain").jar(), folder.resolve("plain.jar"));
+        new TestKar("archived", "1.0.0")
+                .library(folder, "library", "")
+                .bundle(new TestPlugin(folder, "archived").importing("library").jar())
+                .write(folder.resolve("archived.kar"));
+        String bundle = "<bundle>" + new TestPlugin(folder, "listed").jar().toUri() + "</bundle>";
+        Files.writeString(
+                folder.resolve("listed.xml"),
+                new TestKar("listed", "1.0.0").element(bundle).featuresXml());
     }
 
     /** Pax Exam copies standard input to Karaf, but in this JVM it carries Maven's commands. */
@@ -96,6 +114,7 @@ class PaxExamTest {
         String repositories = String.join(
                 ", ",
                 "${karaf.home.uri}${karaf.default.repository}@id=system.repository@snapshots",
+                "${karaf.data.uri}kar@id=kar.repository@multi@snapshots",
                 Program.distribution().resolve("system").toUri() + "@id=pinion@snapshots",
                 Maven.repository().toUri() + "@id=local@snapshots");
         return new Option[] {

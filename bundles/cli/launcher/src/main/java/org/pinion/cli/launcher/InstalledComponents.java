@@ -50,7 +50,8 @@ public final class InstalledComponents {
         List<Path> own = files(KarafLauncher.home().resolve(OURS));
         List<Path> dropped = files(folder.resolve("deploy"));
         // archives and lists of features bring what cannot be seen here
-        boolean isComplete = dropped.stream().allMatch(file -> file.toString().endsWith(".jar"));
+        boolean isComplete = dropped.stream().allMatch(file -> file.toString().endsWith(".jar"))
+                && Files.notExists(folder.resolve("pinion/third-party-features"));
         return new InstalledComponents(
                 Stream.concat(own.stream(), dropped.stream())
                         .filter(file -> file.toString().endsWith(".jar"))

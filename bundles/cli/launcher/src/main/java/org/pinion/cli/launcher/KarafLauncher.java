@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -114,13 +115,11 @@ final class KarafLauncher {
             }
         });
         folder.cacheDamage()
-                .ifPresent(
-                        file -> log().info(
-                                        "rebuilding Karaf's bundle cache, in which " + file
-                                                + " is damaged or missing; repeat any changes of bundles or third-party features that were made in the shell"));
+                .ifPresent(file -> log().info("rebuilding Karaf's bundle cache, in which " + file
+                        + " is damaged or missing; repeat any changes of bundles that were made in the shell"));
         if (folder.featuresChanged()) {
             log().info("rebuilding Karaf's bundle cache, because the configuration chooses other features;"
-                    + " repeat any changes of bundles or third-party features that were made in the shell");
+                    + " repeat any changes of bundles that were made in the shell");
         }
         return launch(dir, new CacheRecorder(folder));
     }
@@ -136,6 +135,14 @@ final class KarafLauncher {
             when("(objectClass=org.apache.karaf.features.BootFinished)", () -> booted(dir, cache));
             if (Boolean.getBoolean(Daemon.SHELL)) {
                 when("(" + Daemon.SHELL + "=open)", () -> new Thread(() -> shell(dir), "pinion-shell").start());
+            }
+            Optional<String> blocking = StopWatchdog.awaitStop(main.getFramework());
+            if (blocking.isPresent()) {
+                cache.stopped(false);
+                log().info(
+                                "stopped without waiting for these plugins, which hang: " + blocking.get(),
+                                Path.of(System.getProperty("pinion.log.file")));
+                return Integer.getInteger(EXIT_CODE, 0);
             }
             main.awaitShutdown();
             if (!main.destroy()) {

@@ -99,6 +99,20 @@ class PeerFolderTest {
     }
 
     @Test
+    void cacheOfAnotherJavaReleaseIsDropped() throws IOException {
+        PeerFolder.prepare(home, dir).recordCache(Set.of());
+        Files.createDirectories(dir.resolve("pinion/karaf/data/cache/bundle1"));
+        Path booted = dir.resolve("pinion/karaf/data/booted");
+        Files.writeString(
+                booted,
+                Files.readString(booted).replace(" java " + Runtime.version().feature(), " java 11"));
+
+        PeerFolder.prepare(home, dir);
+
+        assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
+    }
+
+    @Test
     void cacheOfADistributionThatMovedIsDropped() throws IOException {
         PeerFolder.prepare(home, dir).recordCache(Set.of());
         Files.createDirectories(dir.resolve("pinion/karaf/data/cache/bundle1"));

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.CommandSessionListener;
 import org.apache.felix.service.command.Function;
@@ -34,18 +35,23 @@ import org.osgi.service.component.annotations.Reference;
 import org.pinion.common.features.FeatureCatalog;
 import org.pinion.common.features.FeatureSettings;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.FeatureChanges;
 
 /**
  * Wraps {@code feature:install} and {@code feature:uninstall}: it expands groups, records the change in the configuration, and refuses
- * to uninstall a feature that others need, for which Karaf would report success and do nothing. Any thread.
+ * to uninstall a feature that others need, for which Karaf would report success and do nothing. These and the other commands that
+ * change features or repositories run through {@link FeatureChanges}. Any thread.
  *
  * <p>Karaf has no veto for its features service, so each session gets aliases, which call the commands that the session would have
  * called, with their access control.
  */
 @Component(service = CommandSessionListener.class)
 public final class FeatureCommands implements CommandSessionListener {
-    private static final String INSTALL = "install";
-    private static final String UNINSTALL = "uninstall";
+    private static final String INSTALL = "feature:install";
+    private static final String UNINSTALL = "feature:uninstall";
+    private static final String REPO_REMOVE = "feature:repo-remove";
+    private static final List<String> WRAPPED =
+            List.of(INSTALL, UNINSTALL, "feature:repo-add", REPO_REMOVE, "kar:install", "kar:uninstall");
 
     private final BundleContext context;
     private final FeaturesService features;
@@ -59,24 +65,30 @@ public final class FeatureCommands implements CommandSessionListener {
 
     @Override
     public void beforeExecute(CommandSession session, CharSequence line) {
-        if (line.toString().contains(INSTALL)) {
-            alias(session, INSTALL);
-            alias(session, UNINSTALL);
+        String text = line.toString();
+        if (isOwnKaraf()) {
+            DeployerCommands.prepare(context, session, text);
+        }
+        if (text.contains("install") || text.contains("repo-")) {
+            WRAPPED.forEach(name -> alias(session, name));
         }
     }
 
-    private void alias(CommandSession session, String verb) {
-        String scoped = "feature:" + verb;
+    private boolean isOwnKaraf() {
+        return context.getProperty(FeatureCatalog.BOOT_PROPERTY) != null;
+    }
+
+    private void alias(CommandSession session, String scoped) {
         // The shell looks this up for a name without a scope, as in the subshell "feature".
-        String unscoped = "*:" + verb;
+        String unscoped = "*" + scoped.substring(scoped.indexOf(':'));
         // The command may have been registered again, and the session's scope may have changed, since the last alias.
         for (String name : List.of(scoped, unscoped)) {
-            if (session.get(name) instanceof Alias) {
+            if (session.get(name) instanceof Alias old && old.name.equals(scoped)) {
                 session.put(name, null);
             }
         }
         if (session.get(scoped) instanceof Function command) {
-            Alias alias = new Alias(command, verb.equals(UNINSTALL));
+            Alias alias = new Alias(command, scoped);
             if (command.equals(session.get(unscoped))) {
                 session.put(unscoped, alias);
             }
@@ -154,11 +166,13 @@ public final class FeatureCommands implements CommandSessionListener {
 
     private final class Alias implements Function {
         private final Function command;
+        private final String name;
         private final boolean removes;
 
-        Alias(Function command, boolean removes) {
+        Alias(Function command, String name) {
             this.command = command;
-            this.removes = removes;
+            this.name = name;
+            removes = name.equals(UNINSTALL);
         }
 
         @Override
@@ -167,16 +181,43 @@ public final class FeatureCommands implements CommandSessionListener {
             if (given.options().contains("--help") || given.operands().isEmpty()) {
                 return command.execute(session, arguments);
             }
-            if (context.getProperty(FeatureCatalog.BOOT_PROPERTY) == null) {
+            if (!isOwnKaraf()) {
                 if (removes) {
                     requireUnneeded(given);
                 }
                 return command.execute(session, arguments);
             }
             try (Parts parts = new Parts(context)) {
-                change(session, given, parts.of(FeatureSettings.class).get()).forEach(System.err::println);
+                FeatureChanges changes = parts.of(FeatureChanges.class).now();
+                FeatureArguments rest = changes == null ? given : withoutUnresolved(given, changes);
+                Callable<?> action = () -> {
+                    if (!removes && !name.equals(INSTALL)) {
+                        return command.execute(session, arguments);
+                    }
+                    change(session, rest, parts.of(FeatureSettings.class).get()).forEach(System.err::println);
+                    return null;
+                };
+                if (changes == null) {
+                    System.err.println(
+                            "warning: pinion-supervision is not running, so third-party features are not saved");
+                    action.call();
+                } else if (!rest.operands().isEmpty()) {
+                    changes.run(action);
+                }
                 return null;
             }
+        }
+
+        /** Karaf does not know the saved features and repositories that could not be installed, so these are only forgotten. */
+        private FeatureArguments withoutUnresolved(FeatureArguments given, FeatureChanges changes) throws Exception {
+            boolean forgets = (removes || name.equals(REPO_REMOVE)) && !given.simulates();
+            List<String> rest = new ArrayList<>();
+            for (String operand : given.operands()) {
+                if (!forgets || !changes.forgetUnresolved(operand)) {
+                    rest.add(operand);
+                }
+            }
+            return new FeatureArguments(given.options(), rest);
         }
 
         /** Returns notes for the operator. */
@@ -194,10 +235,13 @@ public final class FeatureCommands implements CommandSessionListener {
             } else {
                 notes.addAll(settings.change(entries, () -> command.execute(session, words)));
             }
-            if (!removes && !given.simulates() && !given.others().isEmpty()) {
+            List<String> libraries = given.others().stream()
+                    .filter(other -> other.startsWith("pinion-"))
+                    .toList();
+            if (!removes && !given.simulates() && !libraries.isEmpty()) {
                 notes.add(
-                        "warning: cluster.features takes only Pinion's components, so an upgrade or a rebuild of Karaf's cache removes "
-                                + String.join(", ", given.others()) + "; bundles in deploy/ stay");
+                        "warning: cluster.features takes no libraries, so an upgrade or a rebuild of Karaf's cache removes "
+                                + String.join(", ", libraries));
             }
             return notes;
         }
