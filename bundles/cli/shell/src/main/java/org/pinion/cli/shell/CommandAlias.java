@@ -20,19 +20,19 @@ import org.apache.felix.service.command.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps one of Karaf's commands in a session. The wrapper calls the command that the session would have called, with its access control. */
-record CommandAlias(Function wrapper) implements Function {
+record CommandAlias(String scoped, Function wrapper) implements Function {
     /** Replaces an earlier alias, because the command may have been registered again, and the session's scope may have changed. */
-    static void install(CommandSession session, String scope, String verb, UnaryOperator<Function> wrap) {
-        String scoped = scope + ":" + verb;
+    static void install(CommandSession session, String scoped, UnaryOperator<Function> wrap) {
+
         // The shell looks this up for a name without a scope, as in a subshell.
-        String unscoped = "*:" + verb;
+        String unscoped = "*" + scoped.substring(scoped.indexOf(':'));
         for (String name : List.of(scoped, unscoped)) {
-            if (session.get(name) instanceof CommandAlias) {
+            if (session.get(name) instanceof CommandAlias old && old.scoped.equals(scoped)) {
                 session.put(name, null);
             }
         }
         if (session.get(scoped) instanceof Function command) {
-            CommandAlias alias = new CommandAlias(wrap.apply(command));
+            CommandAlias alias = new CommandAlias(scoped, wrap.apply(command));
             if (command.equals(session.get(unscoped))) {
                 session.put(unscoped, alias);
             }

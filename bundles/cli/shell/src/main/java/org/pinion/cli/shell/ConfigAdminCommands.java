@@ -42,7 +42,7 @@ public final class ConfigAdminCommands implements CommandSessionListener {
         for (String verb : VERBS) {
             if (line.toString().contains(verb)) {
                 CommandAlias.install(
-                        session, "config", verb, command -> (caller, words) -> run(command, caller, words));
+                        session, "config:" + verb, command -> (caller, words) -> run(command, caller, words));
             }
         }
     }

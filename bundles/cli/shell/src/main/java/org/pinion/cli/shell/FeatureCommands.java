@@ -79,21 +79,7 @@ public final class FeatureCommands implements CommandSessionListener {
     }
 
     private void alias(CommandSession session, String scoped) {
-        // The shell looks this up for a name without a scope, as in the subshell "feature".
-        String unscoped = "*" + scoped.substring(scoped.indexOf(':'));
-        // The command may have been registered again, and the session's scope may have changed, since the last alias.
-        for (String name : List.of(scoped, unscoped)) {
-            if (session.get(name) instanceof Alias old && old.name.equals(scoped)) {
-                session.put(name, null);
-            }
-        }
-        if (session.get(scoped) instanceof Function command) {
-            Alias alias = new Alias(command, scoped);
-            if (command.equals(session.get(unscoped))) {
-                session.put(unscoped, alias);
-            }
-            session.put(scoped, alias);
-        }
+        CommandAlias.install(session, scoped, command -> new Alias(command, scoped));
     }
 
     @Override
