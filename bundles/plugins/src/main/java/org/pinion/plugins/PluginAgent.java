@@ -202,9 +202,19 @@ final class PluginAgent {
         return new Applied(Result.CHANGED, name + " is uninstalled");
     }
 
+    /** Runs before a start deploys any file, because the code that was on trial may end the process again. */
+    void withdrawInterrupted() {
+        try {
+            folder.names().stream()
+                    .filter(name -> folder.receipt(name).isUnderway())
+                    .forEach(installer::withdraw);
+        } catch (ClusterException reportedByTheJob) {
+            // It meets the same file, and the peer has to start without it.
+        }
+    }
+
     private void undoIfInterrupted(String name) {
-        PluginReceipt receipt = folder.receipt(name);
-        if (receipt.isDirty() && receipt.failure().isEmpty()) {
+        if (folder.receipt(name).isUnderway()) {
             undo(name, "the peer stopped during the change");
         }
     }

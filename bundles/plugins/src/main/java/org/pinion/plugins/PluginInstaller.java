@@ -14,6 +14,7 @@
 package org.pinion.plugins;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,6 +98,14 @@ final class PluginInstaller {
                 .map(row -> "its " + row.type() + " " + row.implementation()
                         + " is in use; replace that with \"peers swap --save\" first")
                 .findFirst();
+    }
+
+    /** Deletes a plugin's deployed file without waiting for anything. */
+    void withdraw(String name) {
+        Deployments deployer = deployments.now();
+        if (deployer != null) {
+            EXTENSIONS.forEach(extension -> deployer.undeploy(fileName(name, extension), Duration.ZERO));
+        }
     }
 
     /** Installs, or uninstalls for null. A {@link ClusterException} leaves the peer in between. */

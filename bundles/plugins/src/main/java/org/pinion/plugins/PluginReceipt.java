@@ -54,6 +54,11 @@ record PluginReceipt(
         return new PluginReceipt(installed, trial, reason, !isUndone, assigned);
     }
 
+    /** Whether a change has begun and has no result, which outside of a turn means that it was interrupted. */
+    boolean isUnderway() {
+        return isDirty && failure.isEmpty();
+    }
+
     boolean hasFailed(String revision) {
         return !failure.isEmpty() && trial.equals(revision);
     }

@@ -57,12 +57,15 @@ public final class PluginsComponent implements SealedValues, EndpointProvider {
             @Reference Executors executors) {
         parts = new Parts(context);
         module = new Dormant<>(() -> PluginsModule.start(context, parts, secrets.peerId(), folder, executors));
+        if (Files.exists(folder.own().resolve(PluginFolder.NAME))) {
+            var unused = module.get();
+        }
         // Only the keys matter here, so that an idle peer loads no codec.
         TableRows<String> rows = Table.of(PluginStore.TABLE_NAME, RowCodec.TEXT).open(parts);
         Job starter = Job.define("plugins.start", JobScope.EVERY_PEER, parts, executors)
                 .needs(rows.storage())
                 .build(run -> {
-                    if (!rows.isEmpty() || Files.exists(folder.own().resolve(PluginFolder.NAME))) {
+                    if (!rows.isEmpty()) {
                         var unused = module.get();
                     }
                     return Next.IDLE;

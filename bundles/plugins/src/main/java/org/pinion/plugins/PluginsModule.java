@@ -48,6 +48,7 @@ record PluginsModule(
                 parts.of(Sealer.class));
         PluginInstaller installer = new PluginInstaller(services.folder(), services.readiness(), parts);
         PluginAgent agent = new PluginAgent(services, installer);
+        agent.withdrawInterrupted();
         PluginReports reports = new PluginReports(services, installer, agent, context, executors);
         Job rollout = Job.define("plugins.rollout", JobScope.ONE_PEER, parts, executors)
                 .needs(store.rows().storage())

@@ -233,6 +233,7 @@ class PluginRolloutTest {
 
         assertThatThrownBy(() -> SimulatedCluster.drain(rollout)).hasMessageContaining("on " + cluster.peer(victim));
         restart(victim);
+        assertThat(versions()).as("before the start deploys anything").doesNotContain("2");
         cluster.run(A_WHILE);
 
         assertThat(installations).doesNotContain((victim + 1) + ":2");
