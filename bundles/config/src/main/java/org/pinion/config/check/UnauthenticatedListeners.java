@@ -74,11 +74,14 @@ public final class UnauthenticatedListeners {
      */
     public static List<Finding> of(LoadedConfig loaded, ComponentSelection selection, boolean hasUsers) {
         boolean inUse = hasUsers || selection.configuresAuthenticator();
-        List<ActiveSection> writable = selection.active().values().stream()
-                .filter(section -> WRITABLE.contains(section.label())
-                        && !selection.features().lacks(section.label()))
-                .toList();
-        boolean besideProtected = inUse || writable.stream().anyMatch(section -> isProtected(section, false));
+        List<ActiveSection> writable = new ArrayList<>();
+        boolean besideProtected = inUse;
+        for (ActiveSection section : selection.active().values()) {
+            if (WRITABLE.contains(section.label()) && !selection.features().lacks(section.label())) {
+                writable.add(section);
+                besideProtected |= isProtected(section, false);
+            }
+        }
         List<Finding> findings = new ArrayList<>();
         for (ActiveSection section : writable) {
             if (!isProtected(section, inUse)) {

@@ -117,6 +117,9 @@ public final class BindCheck {
         for (int i = 0; i < wanted.size(); i++) {
             obstacle(wanted.get(i), wanted.subList(0, i), own).ifPresent(found::add);
         }
+        if (found.isEmpty()) {
+            return List.of();
+        }
         return found.stream()
                 .filter(one -> one.always()
                         || !HOSTS.contains(one.section())
@@ -132,11 +135,15 @@ public final class BindCheck {
      */
     public static List<String> findAtStart(List<Listener> wanted, List<Listener> own) {
         List<Listener> unchecked = new ArrayList<>(own);
-        wanted.stream()
-                .filter(one -> one.section().equals("api.gateway"))
-                .filter(one -> tcp(one).map(BindCheck::tryTcp).orElse("").equals(IN_USE))
-                .forEach(unchecked::add);
-        wanted.stream().filter(one -> one.section().equals("api.acme")).forEach(unchecked::add);
+        for (Listener one : wanted) {
+            if (one.section().equals("api.gateway")
+                    && tcp(one).map(BindCheck::tryTcp).orElse("").equals(IN_USE)) {
+                unchecked.add(one);
+            }
+            if (one.section().equals("api.acme")) {
+                unchecked.add(one);
+            }
+        }
         return find(wanted, unchecked);
     }
 

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -163,29 +162,34 @@ final class RuleParser {
 
     private void bounds() {
         if (rule.has("min") && rule.has("max")) {
-            words.add("from " + bound("min", order -> order >= 0) + " to " + bound("max", order -> order <= 0));
+            words.add("from " + bound("min") + " to " + bound("max"));
         } else if (rule.has("min")) {
-            words.add(bound("min", order -> order >= 0) + " or more");
+            words.add(bound("min") + " or more");
         }
         if (rule.has("greater_than")) {
-            words.add("more than " + bound("greater_than", order -> order > 0));
+            words.add("more than " + bound("greater_than"));
         }
         if (rule.has("max") && !rule.has("min")) {
-            words.add("at most " + bound("max", order -> order <= 0));
+            words.add("at most " + bound("max"));
         }
         if (rule.has("less_than")) {
-            words.add("less than " + bound("less_than", order -> order < 0));
+            words.add("less than " + bound("less_than"));
         }
     }
 
     /** Adds the condition and returns the limit as the schema spells it. */
-    private Object bound(String attribute, IntPredicate order) {
+    private Object bound(String attribute) {
         if (!type.isOrdered()) {
             throw rule.invalid(attribute + " needs the type integer, unsigned, number or duration");
         }
         Object json = Objects.requireNonNull(rule.json().get(attribute));
         Object limit = value(rule, attribute, json, type);
-        conditions.add(value -> order.test(compare(value, limit)));
+        conditions.add(value -> switch (attribute) {
+            case "min" -> compare(value, limit) >= 0;
+            case "max" -> compare(value, limit) <= 0;
+            case "greater_than" -> compare(value, limit) > 0;
+            default -> compare(value, limit) < 0;
+        });
         return json;
     }
 
@@ -194,7 +198,8 @@ final class RuleParser {
             return;
         }
         List<String> allowed = rule.texts("one_of");
-        allowed.stream().filter(choice -> !choice.isEmpty()).forEach(choices::add);
+        choices.addAll(allowed);
+        choices.removeAll(List.of(""));
         eachText("one_of", allowed::contains);
         words.add(choices.size() == 2 ? String.join(" or ", choices) : "one of " + String.join(", ", choices));
     }
