@@ -31,25 +31,31 @@ public final class RolloutCalls {
     }
 
     /**
-     * Installs or updates a plugin.
+     * How a plugin runs.
      *
-     * @param content a bundle or a KAR of at most 64 MiB
      * @param settings values by keys such as {@code api.greeter.salutation}, which are merged into those of the current version
+     * @param secrets further settings, which the logs do not show
      * @param tags the tags that a peer needs; empty for all peers
      */
-    public RolloutProgress add(
-            String name,
-            byte[] content,
-            Map<String, String> settings,
-            Map<String, String> tags,
-            Consumer<RolloutProgress> progress) {
+    public record PluginOptions(Map<String, String> settings, Map<String, String> secrets, Map<String, String> tags) {
+        /** On all peers, with the settings that it has. */
+        public static final PluginOptions NONE = new PluginOptions(Map.of(), Map.of(), Map.of());
+
+        @Override
+        public String toString() {
+            return "settings " + settings + ", secrets " + secrets.keySet() + ", tags " + tags;
+        }
+    }
+
+    /** Installs or updates a plugin from a bundle or a KAR of at most 64 MiB. */
+    public RolloutProgress add(String name, byte[] content, PluginOptions options, Consumer<RolloutProgress> progress) {
         DocumentRequest request = calls.request("POST", "/plugins")
                 .with("file", name)
                 .with("name", name)
-                .with("all-peers", tags.isEmpty());
-        // Any of them may be a secret.
-        assign(request, "set-secret", settings);
-        assign(request, "tag", tags);
+                .with("all-peers", options.tags().isEmpty());
+        assign(request, "set", options.settings());
+        assign(request, "set-secret", options.secrets());
+        assign(request, "tag", options.tags());
         return await(request.withBody(content), progress);
     }
 
