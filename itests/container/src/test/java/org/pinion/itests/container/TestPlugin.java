@@ -29,6 +29,7 @@ final class TestPlugin {
     private String measurement = "";
     private String deactivation = "";
     private String imports = "org.pinion.spi.informer";
+    private String policy = "optional";
 
     /** The name is that of the bundle, its package and the informer. */
     TestPlugin(Path folder, String name) {
@@ -62,6 +63,12 @@ final class TestPlugin {
         return this;
     }
 
+    /** Only the section {@code informer.NAME} switches it on. */
+    TestPlugin configured() {
+        policy = "require";
+        return this;
+    }
+
     /** Writes {@code NAME.jar} into a new folder. */
     Path jar() throws IOException {
         String source = """
@@ -78,11 +85,11 @@ final class TestPlugin {
                 }
                 """.formatted(name, constructor, measurement, deactivation);
         String component = """
-                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="org.pinion.informer.%1$s">
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.3.0" name="org.pinion.informer.%1$s" configuration-policy="%2$s">
                   <implementation class="%1$s.Plugin"/>
                   <service><provide interface="org.pinion.spi.informer.Informer"/></service>
                 </scr:component>
-                """.formatted(name);
+                """.formatted(name, policy);
         Path jar = Files.createTempDirectory(folder, name).resolve(name + ".jar");
         new ComponentBundle(name, "Plugin", source, imports, component).write(jar.getParent(), jar);
         return jar;
