@@ -144,7 +144,7 @@ final class PluginAgent {
         try {
             installer.change(name, wanted, hasFile);
             folder.update(name, receipt -> receipt.succeeded(wanted));
-        } catch (ClusterException e) {
+        } catch (RuntimeException e) {
             services.audit().record(revision.user(), "PluginInstall", target, false, String.valueOf(e.getMessage()));
             return undo(name, String.valueOf(e.getMessage()));
         }
@@ -167,7 +167,7 @@ final class PluginAgent {
                                     ? "uninstalled"
                                     : "back at " + earlier.release().version());
             return new Applied(Result.FAILED, reason);
-        } catch (ClusterException e) {
+        } catch (RuntimeException e) {
             String both = reason + ". Undoing that has failed too: " + e.getMessage();
             services.audit().record("", "PluginRevert", name, false, String.valueOf(e.getMessage()));
             folder.update(name, receipt -> receipt.failed(both, false));
@@ -194,7 +194,7 @@ final class PluginAgent {
         folder.update(name, last -> last.trying(id));
         try {
             installer.change(name, null, false);
-        } catch (ClusterException e) {
+        } catch (RuntimeException e) {
             return undo(name, String.valueOf(e.getMessage()));
         }
         folder.update(name, last -> PluginReceipt.NONE);

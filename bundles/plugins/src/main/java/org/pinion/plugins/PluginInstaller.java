@@ -15,6 +15,7 @@ package org.pinion.plugins;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,13 +92,19 @@ final class PluginInstaller {
                 .toList();
     }
 
-    /** Why removing a plugin would leave the peer without a component that it needs; empty if it would not. */
+    /** Why a plugin cannot be removed yet; empty if it can. */
     Optional<String> whyNeeded(String name) {
         return componentsOf(name).stream()
                 .filter(row -> RollingSwap.TYPES.contains(row.type()) && RollingSwap.isInUse(row))
                 .map(row -> "its " + row.type() + " " + row.implementation()
                         + " is in use; replace that with \"peers swap --save\" first")
-                .findFirst();
+                .findFirst()
+                .or(() -> sectionsOf(name).keySet().stream()
+                        .filter(section -> policy.get().entries().values().stream()
+                                .anyMatch(entry -> entry.section().equals(section)))
+                        .map(section ->
+                                "the cluster policy sets " + section + "; run \"config unset " + section + "\" first")
+                        .findFirst());
     }
 
     /** Deletes a plugin's deployed file without waiting for anything. */
@@ -110,43 +117,46 @@ final class PluginInstaller {
 
     /** Installs, or uninstalls for null. A {@link ClusterException} leaves the peer in between. */
     void change(String name, @Nullable Installation wanted, boolean hasFile) {
-        Map<String, String> values =
-                wanted == null ? Map.of() : wanted.settings().values();
-        // The schema that is still installed knows the keys that go.
-        unassign(name, key -> wanted == null || (!isSection(key) && !values.containsKey(key)));
         for (String extension : EXTENSIONS) {
             if (wanted == null || !extension.equals(wanted.release().extension())) {
                 deployments.get().undeploy(fileName(name, extension), ReadinessCheck.TIMEOUT);
             }
         }
         if (wanted == null) {
+            unassign(name, key -> true);
             return;
         }
+        Map<String, String> values = wanted.settings().values();
+        // The schema that is still installed knows the keys that go.
+        unassign(name, key -> !isSection(key) && !values.containsKey(key));
         if (!hasFile) {
             // A component may fail only for want of its settings, so the result counts once it has them.
-            Deployment deployed = deployments
-                    .get()
-                    .deploy(
-                            fileName(name, wanted.release().extension()),
-                            folder.fetch(name, wanted.release()),
-                            ReadinessCheck.TIMEOUT);
+            Deployment deployed = deploy(name, wanted.release());
             if (deployed.state() != Deployments.State.ACTIVE
                     && (values.isEmpty() || sectionsOf(name).isEmpty())) {
                 throw failed(deployed.reason());
             }
         }
-        configure(name, values);
+        if (configure(name, values)) {
+            deploy(name, wanted.release());
+        }
         readiness.await(() -> awaited(name));
+    }
+
+    private Deployment deploy(String name, PluginRelease release) {
+        return deployments
+                .get()
+                .deploy(fileName(name, release.extension()), folder.fetch(name, release), ReadinessCheck.TIMEOUT);
     }
 
     private static boolean isSection(String name) {
         return name.indexOf('.') == name.lastIndexOf('.');
     }
 
-    /** The sections that a plugin's components read, each with whether a component is off without it. */
-    private Map<String, Boolean> sectionsOf(String name) {
+    /** The sections that a plugin's components read, each with the components that are off without it. */
+    private Map<String, List<ComponentDescriptionDTO>> sectionsOf(String name) {
         List<Long> bundles = bundlesOf(name);
-        Map<String, Boolean> sections = new TreeMap<>();
+        Map<String, List<ComponentDescriptionDTO>> sections = new TreeMap<>();
         if (bundles.isEmpty()) {
             return sections;
         }
@@ -154,18 +164,18 @@ final class PluginInstaller {
             for (String pid : bundles.contains(component.bundle.id) ? component.configurationPid : new String[0]) {
                 Matcher parts = SECTION_PID.matcher(pid);
                 if (parts.matches() && !component.configurationPolicy.equals("ignore")) {
-                    sections.merge(
-                            TYPE_KEYS.getOrDefault(parts.group(1), parts.group(1)) + "." + parts.group(2),
-                            component.configurationPolicy.equals("require"),
-                            Boolean::logicalOr);
+                    String section = TYPE_KEYS.getOrDefault(parts.group(1), parts.group(1)) + "." + parts.group(2);
+                    sections.computeIfAbsent(section, any -> new ArrayList<>())
+                            .addAll(component.configurationPolicy.equals("require") ? List.of(component) : List.of());
                 }
             }
         }
         return sections;
     }
 
-    private void configure(String name, Map<String, String> values) {
-        Map<String, Boolean> sections = sectionsOf(name);
+    /** Returns whether it has disabled components, which only another deployment enables again. */
+    private boolean configure(String name, Map<String, String> values) {
+        Map<String, List<ComponentDescriptionDTO>> sections = sectionsOf(name);
         for (String key : values.keySet()) {
             if (!sections.containsKey(PluginSettings.sectionOf(key))) {
                 throw failed(key + " is not a setting of the plugin, whose sections are " + sections.keySet()
@@ -173,24 +183,43 @@ final class PluginInstaller {
             }
         }
         unassign(name, key -> isSection(key) && !sections.containsKey(key));
-        sections.forEach((section, isRequired) -> {
+        boolean hasDisabled = false;
+        for (Map.Entry<String, List<ComponentDescriptionDTO>> entry : sections.entrySet()) {
+            String section = entry.getKey();
             Map<String, String> own = new TreeMap<>(values);
             own.keySet().removeIf(key -> !key.startsWith(section + "."));
-            boolean switchesOn = isRequired && ADDITIVE_TYPES.contains(section.substring(0, section.indexOf('.')));
+            boolean switchesOn =
+                    !entry.getValue().isEmpty() && ADDITIVE_TYPES.contains(section.substring(0, section.indexOf('.')));
             boolean adds = (switchesOn || !own.isEmpty()) && !hasSection(section);
-            if (adds || !own.isEmpty()) {
-                Set<String> assigned = new TreeSet<>(folder.receipt(name).assigned());
-                assigned.addAll(own.keySet());
-                assigned.addAll(adds ? List.of(section) : List.of());
-                folder.update(name, receipt -> receipt.assigning(assigned));
-                String all = new PluginSettings(own).asSection();
-                own.keySet().removeIf(this::isSetByPolicy);
-                if (adds || !own.isEmpty()) {
-                    config.get().set(section, new PluginSettings(own).asSection());
-                }
-                save(section, all);
+            if (adds && switchesOn) {
+                // Config Admin would activate them on its only thread, which a constructor that hangs would keep.
+                entry.getValue().forEach(this::disable);
+                hasDisabled = true;
             }
-        });
+            if (adds || !own.isEmpty()) {
+                assign(name, section, own, adds);
+            }
+        }
+        return hasDisabled;
+    }
+
+    private void disable(ComponentDescriptionDTO component) {
+        if (!readiness.poll(ReadinessCheck.TIMEOUT, runtime.get().disableComponent(component)::isDone)) {
+            throw failed("the component runtime does not respond; see this peer's problems");
+        }
+    }
+
+    private void assign(String name, String section, Map<String, String> values, boolean addsSection) {
+        Set<String> assigned = new TreeSet<>(folder.receipt(name).assigned());
+        assigned.addAll(values.keySet());
+        assigned.addAll(addsSection ? List.of(section) : List.of());
+        folder.update(name, receipt -> receipt.assigning(assigned));
+        Map<String, String> live = new TreeMap<>(values);
+        live.keySet().removeIf(this::isSetByPolicy);
+        if (addsSection || !live.isEmpty()) {
+            config.get().set(section, new PluginSettings(live).asSection());
+        }
+        save(section, new PluginSettings(values).asSection());
     }
 
     private void unassign(String name, Predicate<String> goes) {
