@@ -119,6 +119,8 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     private int rpcPort;
     private int gatewayPort;
 
+    private String fetchTimeout = "1s";
+
     private RunningNode(boolean withGateway) {
         this.withGateway = withGateway;
     }
@@ -131,6 +133,12 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     /** A node with the gateway, and with Kubo's RPC API for adding content. */
     public static RunningNode withGateway() {
         return new RunningNode(true);
+    }
+
+    /** Lets the node search a missing block for longer than a second; call it before the start. */
+    public RunningNode withFetchTimeout(Duration timeout) {
+        fetchTimeout = timeout.toSeconds() + "s";
+        return this;
     }
 
     /** Makes the node look up DNSLinks at this server; call it before the start. */
@@ -164,7 +172,7 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
                 "org.pinion.ipfsconnector.embedded.EmbeddedIpfs",
                 TestSection.of(
                         "ipfs_connector.embedded",
-                        Map.of("listen.multiaddresses", new String[] {ANY_PORT}, "pin.timeout", "1s")));
+                        Map.of("listen.multiaddresses", new String[] {ANY_PORT}, "pin.timeout", fetchTimeout)));
         references.add(ipfs);
         Stream.of(
                         IpfsConnector.class,

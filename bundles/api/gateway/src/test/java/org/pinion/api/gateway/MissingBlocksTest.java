@@ -52,7 +52,7 @@ class MissingBlocksTest {
     private static final Duration LIMIT = Duration.ofSeconds(25);
 
     @RegisterExtension
-    static final RunningNode node = RunningNode.withGateway();
+    static final RunningNode node = RunningNode.withGateway().withFetchTimeout(Duration.ofMinutes(5));
 
     private static final Set<Future<?>> fetches = ConcurrentHashMap.newKeySet();
 
