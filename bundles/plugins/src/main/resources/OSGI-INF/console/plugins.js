@@ -29,15 +29,16 @@ const ROLLING = 'The peers change one at a time. If one fails, all go back.';
  * @returns {HTMLElement}
  */
 function pluginTable(rows, action) {
-  return table(rows.map((row, index) => ({...row, first: row.name !== rows[index - 1]?.name})), {
+  const firstRows = new Set(rows.filter((row, index) => row.name !== rows[index - 1]?.name));
+  return table(rows, {
     Plugin: ({name}) => h('b', {class: 'break'}, name),
     Peer: ({peername}) => peername,
     Version: ({version}) => version,
     State: ({state, reason}) => [badge(state, STATES), note(reason)],
     Bundles: ({bundles}) => bundles.map((/** @type {string} */ bundle) => h('div', {class: 'quiet break'}, bundle)),
-    Actions: ({name, first}) => first && actions(
-        action('Roll back', {method: 'POST', path: `plugins/${encodeURIComponent(name)}/rollback`, subject: name, warning: ROLLING}),
-        action('Remove', {method: 'DELETE', path: `plugins/${encodeURIComponent(name)}`, subject: name, warning: 'All peers uninstall it, and its files are unpinned.'})),
+    Actions: (row) => firstRows.has(row) && actions(
+        action('Roll back', {method: 'POST', path: `plugins/${encodeURIComponent(row.name)}/rollback`, subject: row.name, warning: ROLLING}),
+        action('Remove', {method: 'DELETE', path: `plugins/${encodeURIComponent(row.name)}`, subject: row.name, warning: 'All peers uninstall it, and its files are unpinned.'})),
   }, 'There are no plugins. The command "ipfs-cluster-ctl plugins add FILE" installs one on all peers.');
 }
 

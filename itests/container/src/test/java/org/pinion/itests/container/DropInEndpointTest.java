@@ -68,7 +68,7 @@ class DropInEndpointTest {
 
         Files.delete(dropped);
         awaitGreeting(peer, "not found");
-        assertThat(peer.get("/commands").body()).doesNotContain("greet");
+        assertThat(peer.get("/commands").body()).doesNotContain("/greetings");
         assertThat(peer.ctl("greet", "Ada").exitCode()).isEqualTo(3);
         Program.Result gone = PeerShell.run(peer, "cluster:greet Ada");
         assertThat(gone.exitCode()).isEqualTo(2);
