@@ -292,6 +292,16 @@ class RepairTest extends RepairFixture {
         assertThat(allocations(cid)).containsExactly(0, 3);
     }
 
+    @Test
+    void aFlappingPeerGetsACopyThatNoOtherPeerCanTake() {
+        start(3);
+        Cid cid = pin(2, 2, 0, 1);
+        flap(3, MINUTE, Duration.ofSeconds(20));
+        commands(0).leave("peer1", false, false).close();
+        cluster.run(MINUTE);
+        assertThat(allocations(cid)).containsExactly(0, 2);
+    }
+
     private void flap(int times, Duration offline, Duration online) {
         for (int i = 0; i < times; i++) {
             cluster.peer(2).kill();

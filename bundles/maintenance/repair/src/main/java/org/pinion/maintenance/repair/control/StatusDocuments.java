@@ -174,7 +174,9 @@ public final class StatusDocuments {
         ClusterSnapshot cluster = status.cluster();
         Duration grace = status.graceLeft().get(peer);
         if (grace == null) {
-            return cluster.flapping().contains(peer) ? "keeps going offline; no pins are moved to it" : "";
+            return cluster.flapping().contains(peer)
+                    ? "keeps going offline; it gets only copies that no other peer can take"
+                    : "";
         }
         String what = cluster.live().contains(peer) ? "its IPFS node is down" : "offline";
         if (!status.holders().contains(peer)) {

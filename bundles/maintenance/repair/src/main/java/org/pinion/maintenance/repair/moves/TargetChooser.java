@@ -104,6 +104,7 @@ public final class TargetChooser {
     /** The peers that get no new copy of a pin, as a new set. */
     Set<PeerId> avoided(Pin pin) {
         Set<PeerId> avoided = unavailable(pin);
+        avoided.addAll(moves.cluster.get().flapping());
         moves.view().candidates().stream()
                 .filter(peer -> moves.failures.hasFailed(pin.cid(), peer))
                 .forEach(avoided::add);
@@ -111,8 +112,9 @@ public final class TargetChooser {
     }
 
     /**
-     * As {@link #avoided(Pin)}, for copies that a pin needs. Peers on which it has failed are the last resort, because the
-     * cause may have been a partition. A pin that is still allocated to such a peer stays there, and is not passed around.
+     * As {@link #avoided(Pin)}, for copies that a pin needs. Flapping peers and those on which it has failed are the last
+     * resort, because the cause may have been a partition. A pin that is still allocated to a peer on which it has failed stays
+     * there, and is not passed around.
      */
     private Set<PeerId> avoided(Pin pin, List<PeerId> holders, int count, long bytes) {
         Set<PeerId> avoided = avoided(pin);
@@ -128,7 +130,6 @@ public final class TargetChooser {
     private Set<PeerId> unavailable(Pin pin) {
         ClusterSnapshot now = moves.cluster.get();
         Set<PeerId> unavailable = new HashSet<>(pin.allocations());
-        unavailable.addAll(now.flapping());
         moves.view().candidates().stream()
                 .filter(peer -> !now.isSettled(peer) || moves.failures.isBanned(peer))
                 .forEach(unavailable::add);
