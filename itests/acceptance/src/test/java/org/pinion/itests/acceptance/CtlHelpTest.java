@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.cli.ctl.Ctl;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
+import org.pinion.client.catalogue.Source;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
 import org.pinion.client.command.UsageErrors;
@@ -133,10 +134,19 @@ class CtlHelpTest {
                 if (builtIn.contains(command.path())) {
                     requireValid(command, line.substring(command.path().length()));
                 } else {
-                    assertThat(ctl(line, 1)).as(line).contains("cannot connect to /unix");
+                    assertThat(ctl(withFiles(command, line), 1)).as(line).contains("cannot connect to /unix");
                 }
             }
         });
+    }
+
+    /** A command that uploads a file opens it before it connects. The file is the last word of its examples. */
+    private String withFiles(Command<?> command, String line) throws IOException {
+        if (command.arguments().stream().noneMatch(argument -> argument.source() == Source.FILE)) {
+            return line;
+        }
+        int lastWord = line.lastIndexOf(' ') + 1;
+        return line.substring(0, lastWord) + Files.writeString(folder.resolve(line.substring(lastWord)), "content");
     }
 
     private static void requireValid(Command<?> command, String rest) {
