@@ -102,10 +102,14 @@ class KeptContentTest {
             a.ctl("pin", "rm", "--no-status", erased.cid()).expectSuccess();
             awaitReport(b.name() + " keeps withheld-unpin (1 pin, 50.0 kB)");
             assertThat(cluster.hasCopy(b, erased)).isTrue();
-            assertThat(a.ctl("ipfs", "kept").expectSuccess())
-                    .contains(
-                            "To end it: ipfs-cluster-ctl peers drain " + c.name(),
-                            c.name() + " may keep unpinned content");
+            // A peer that has just started may report for a moment that it is catching up.
+            cluster.await("ipfs kept names the drain and the offline peer", () -> {
+                String kept = a.ctl("ipfs", "kept").expectSuccess();
+                return kept.contains("To end it: ipfs-cluster-ctl peers drain " + c.name())
+                                && kept.contains(c.name() + " may keep unpinned content")
+                        ? ""
+                        : "it reports: " + kept;
+            });
 
             a.ctl("peers", "drain", c.name()).expectSuccess();
             awaitErased(b, erased);

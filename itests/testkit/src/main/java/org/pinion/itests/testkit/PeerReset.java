@@ -38,12 +38,14 @@ public final class PeerReset {
      */
     public static void removeContent(List<TestPeer> peers) {
         for (TestPeer peer : peers) {
+            // Hundreds of unpins take long on a busy machine, so they do not count against the limit below.
+            Await.until(peer.name() + " takes unpins", LIMIT, () -> unpinAll(peer), peer::log);
             Await.until(peer.name() + " has no pins and no garbage", LIMIT, () -> removeContent(peer), peer::log);
         }
     }
 
-    /** Returns what is left. */
-    private static String removeContent(TestPeer peer) throws IOException, InterruptedException {
+    /** Returns the empty text, by which a wait ends. */
+    private static String unpinAll(TestPeer peer) throws IOException, InterruptedException {
         String pins = peer.get("/allocations").body();
         if (!pins.isEmpty()) {
             for (String name : peer.get("/names").body().lines().toList()) {
@@ -53,7 +55,14 @@ public final class PeerReset {
                 peer.delete("/pins/" + JSON.readTree(pin).path("cid").asText());
             }
         }
-        String left = pins + peer.get("/pins?local=true").body();
+        return "";
+    }
+
+    /** Returns what is left. */
+    private static String removeContent(TestPeer peer) throws IOException, InterruptedException {
+        unpinAll(peer);
+        String left =
+                peer.get("/allocations").body() + peer.get("/pins?local=true").body();
         if (!left.isEmpty()) {
             return left;
         }
