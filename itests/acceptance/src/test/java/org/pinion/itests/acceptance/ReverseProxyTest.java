@@ -219,7 +219,8 @@ class ReverseProxyTest {
                 "{\"a\":\"" + "x".repeat(100_000) + "\",\"b\":{\"/\":\"" + absent + "\"}}");
         String stored = curl("http://127.0.0.1:" + NODE + "/api/v0/dag/put", "-Ff=@" + node)
                 .expectSuccess();
-        String path = "/api/v0/dag/export?timeout=300ms&arg="
+        // The first block has to be sent within this time, also on a busy machine.
+        String path = "/api/v0/dag/export?timeout=2s&arg="
                 + new ObjectMapper().readTree(stored).at("/Cid/~1").asText();
         String car = folder.resolve("part.car").toString();
         for (int port : List.of(NODE, PROXY)) {

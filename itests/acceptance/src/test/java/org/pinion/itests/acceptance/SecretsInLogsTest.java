@@ -49,6 +49,7 @@ import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.PseudoTerminal;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TeamPeer;
@@ -59,7 +60,7 @@ import org.pinion.itests.testkit.TestPeer;
  * Plants secrets through everything that takes or returns one, at debug level, and searches the logs, the audit log and the shell's
  * history for them. Commands and secret settings are read from the peer, and a sensitive endpoint that is never called fails the test.
  */
-@Timeout(300)
+@Timeout(420)
 class SecretsInLogsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PASSWORD = "plantedPassword";
@@ -81,6 +82,7 @@ class SecretsInLogsTest {
     @BeforeEach
     void start() throws IOException {
         peer = new TestPeer("peer", folder.resolve("peer")).init(TestCluster.SECRET, json -> {
+            json.withObject("/cluster").put("accept_plugins", true);
             json.withObject("/api/kuborpc").put("listen_multiaddress", address(rpcPort));
             json.withObject("/api/ipfsproxy")
                     .put("listen_multiaddress", address(proxyPort))
@@ -115,6 +117,7 @@ class SecretsInLogsTest {
     void noSecretReachesALog() throws Exception {
         assertThat(Rest.send("GET", peer.apiPort(), "/id").status()).isEqualTo(401);
         callSensitiveEndpoints();
+        rollOutAPlugin();
         setThePolicy();
         restoreABackup();
         sendWrongRequests();
@@ -186,6 +189,19 @@ class SecretsInLogsTest {
         keep(JSON.readTree(TeamPeer.send(login.POST(BodyPublishers.noBody())).body())
                 .path("token")
                 .asText());
+    }
+
+    private void rollOutAPlugin() {
+        String jar = Program.distribution().resolve("samples/greeter.jar").toString();
+        rollOut("plugins", "add", "--set-secret", "api.greeter.salutation=" + PASSWORD, jar);
+        rollOut("plugins", "add", "--set", "api.greeter.salutation=Hallo", jar);
+        rollOut("plugins", "rollback", "greeter");
+        rollOut("plugins", "rm", "greeter");
+        rollOut("peers", "swap", "pintracker", "map");
+    }
+
+    private void rollOut(String... arguments) {
+        peer.ctlWithin(Duration.ofMinutes(2), arguments).expectSuccess();
     }
 
     private void setThePolicy() throws Exception {

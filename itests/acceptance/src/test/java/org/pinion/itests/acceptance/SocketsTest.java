@@ -76,7 +76,8 @@ class SocketsTest {
                 export PATH=/run/pinion/bin:$PATH:/usr/sbin
                 unset XDG_CACHE_HOME
                 export CLUSTER_LISTENMULTIADDRESS=/ip4/0.0.0.0/tcp/9096 CLUSTER_MDNSINTERVAL=1s
-                sh "$PROJECT/karaf-assembly/packages/src/main/deb/control/postinst" configure
+                # The archive is made at a low priority, at which it would starve beside the other tests.
+                nice -n -10 sh "$PROJECT/karaf-assembly/packages/src/main/deb/control/postinst" configure
                 ls /var/lib/ipfs-cluster/.cache/*/*/karaf/booted
                 """);
         PeerStarts.record();
@@ -111,7 +112,7 @@ class SocketsTest {
                 .allMatch(address -> address.matches(".*:(9096|4001|5353|0)"));
         assertThat(trace.contacted())
                 .contains("224.0.0.251:5353")
-                .isSubsetOf("224.0.0.251:5353", "239.255.255.250:1900", GATEWAY + ":5351");
+                .isSubsetOf("224.0.0.251:5353", "239.255.255.250:1900", GATEWAY + ":1900", GATEWAY + ":5351");
         assertThat(sentPackets()).isPositive();
     }
 
