@@ -115,7 +115,7 @@ record PluginEndpoints(Dormant<PluginsModule> module) {
                         Parameter.query(
                                         "set-secret",
                                         ApiSchema.arrayOf(ApiSchema.STRING),
-                                        "The same for a value that the logs must not show")
+                                        "The same for a key that the plugin's schema marks as secret; no log shows the value")
                                 .asSecret(),
                         Parameter.query(
                                 "tag",

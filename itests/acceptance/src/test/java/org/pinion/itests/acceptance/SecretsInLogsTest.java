@@ -27,6 +27,8 @@ import java.io.PrintStream;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -191,8 +193,13 @@ class SecretsInLogsTest {
                 .asText());
     }
 
-    private void rollOutAPlugin() {
-        String jar = Program.distribution().resolve("samples/greeter.jar").toString();
+    private void rollOutAPlugin() throws IOException {
+        Path copy = Files.copy(Program.distribution().resolve("samples/greeter.jar"), folder.resolve("greeter.jar"));
+        try (FileSystem zip = FileSystems.newFileSystem(copy)) {
+            Path schema = zip.getPath("OSGI-INF/settings.json");
+            Files.writeString(schema, Files.readString(schema).replace("\"applies\"", "\"secret\": true, \"applies\""));
+        }
+        String jar = copy.toString();
         rollOut("plugins", "add", "--set-secret", "api.greeter.salutation=" + PASSWORD, jar);
         rollOut("plugins", "add", "--set", "api.greeter.salutation=Hallo", jar);
         rollOut("plugins", "rollback", "greeter");
