@@ -197,11 +197,13 @@ class SecretsInLogsTest {
         Path copy = Files.copy(Program.distribution().resolve("samples/greeter.jar"), folder.resolve("greeter.jar"));
         try (FileSystem zip = FileSystems.newFileSystem(copy)) {
             Path schema = zip.getPath("OSGI-INF/settings.json");
-            Files.writeString(schema, Files.readString(schema).replace("\"applies\"", "\"secret\": true, \"applies\""));
+            String secretKey = """
+                    "keys": {"passcode": {"type": "string", "secret": true, "description": "A secret."},""";
+            Files.writeString(schema, Files.readString(schema).replace("\"keys\": {", secretKey));
         }
         String jar = copy.toString();
-        rollOut("plugins", "add", "--set-secret", "api.greeter.salutation=" + PASSWORD, jar);
-        rollOut("plugins", "add", "--set", "api.greeter.salutation=Hallo", jar);
+        rollOut("plugins", "add", "--set-secret", "api.greeter.passcode=" + PASSWORD, jar);
+        rollOut("plugins", "add", "--set-secret", "api.greeter.passcode=another", jar);
         rollOut("plugins", "rollback", "greeter");
         rollOut("plugins", "rm", "greeter");
         rollOut("peers", "swap", "pintracker", "map");
