@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.spi.flow.Cursor;
 
 /**
@@ -52,6 +53,11 @@ public interface ClusterRecords {
 
     /** The records of a table whose keys begin with a prefix, in the order of the keys' bytes. */
     Cursor<ClusterRecord> scan(String table, String prefix);
+
+    /** As {@link #scan(String, String)}, without the keys that sort before {@code fromKey}. The default steps over them. */
+    default Cursor<ClusterRecord> scan(String table, String prefix, String fromKey) {
+        return scan(table, prefix).filter(record -> Utf8Order.INSTANCE.compare(record.key(), fromKey) >= 0);
+    }
 
     /** The names of the tables that have records, sorted. */
     List<String> tables();

@@ -29,6 +29,7 @@ import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.records.RecordQuorum;
 import org.pinion.toolkit.job.JobBuilder;
 
 /**
@@ -104,9 +105,16 @@ public final class TableRows<R> {
 
     /** As {@link #scan}, with the keys. */
     public Cursor<Map.Entry<String, R>> entries(String prefix) {
-        return records.get()
-                .scan(table.name, prefix)
-                .map(stored -> decode(stored.key(), stored.value()).map(row -> Map.entry(stored.key(), row)))
+        return decoded(records.get().scan(table.name, prefix));
+    }
+
+    /** As {@link #entries(String)}, beginning with a key or the first one behind it. */
+    public Cursor<Map.Entry<String, R>> entries(String prefix, String fromKey) {
+        return decoded(records.get().scan(table.name, prefix, fromKey));
+    }
+
+    private Cursor<Map.Entry<String, R>> decoded(Cursor<ClusterRecord> all) {
+        return all.map(stored -> decode(stored.key(), stored.value()).map(row -> Map.entry(stored.key(), row)))
                 .filter(Optional::isPresent)
                 .map(Optional::orElseThrow);
     }
@@ -154,6 +162,21 @@ public final class TableRows<R> {
             return store.put(TablePolicies.TABLE, table.name, rules.encode())
                     .runAfterBoth(store.put(table.name, key, value), () -> policyRecordedIn = store);
         });
+    }
+
+    /**
+     * Adds a row with a new key on a condition, as {@link RecordQuorum#addIfFirst} does, and blocks as {@link #put} does. It is not for a table
+     * with a declared policy.
+     */
+    public boolean addIfFirst(String key, R row, String prefix, String expectedKey) {
+        if (table.rules != null) {
+            throw new IllegalStateException("the table " + table.name + " has a policy, which only put records");
+        }
+        ClusterRecord added = new ClusterRecord(table.name, key, table.codec.encode(row));
+        return Waits.await(
+                parts.of(RecordQuorum.class).call(quorum -> quorum.addIfFirst(added, prefix, expectedKey)),
+                WRITE_TIMEOUT,
+                "writing the record " + table.name + "/" + key + ", which may still take effect,");
     }
 
     /** As {@link #delete}, under the rules of {@link #putAsync}. */

@@ -53,6 +53,12 @@ final class RecordExchange extends Replication {
         logs.get(peer).mergePage(source.id, logs.get(source));
     }
 
+    void greet(SimulatedPeer peer) {
+        asked(peer)
+                .filter(source -> serves(source, peer))
+                .forEach(source -> logs.get(peer).greet(source.id, logs.get(source)));
+    }
+
     /** Whether a peer has read the whole log of another. */
     boolean isCaughtUp(SimulatedPeer peer) {
         return !isHeld(peer) && asked(peer).anyMatch(source -> serves(source, peer) && !isBehind(peer, source));

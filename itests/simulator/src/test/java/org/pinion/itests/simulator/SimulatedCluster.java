@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -39,6 +40,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pinion.common.Waits;
+import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Folders;
@@ -98,6 +100,9 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** The pin set at the end of Raft's log. */
     final Map<Cid, Pin> committed = new HashMap<>();
+
+    /** The tables and keys of the records at the end of Raft's log. */
+    final TreeSet<String> committedRecords = new TreeSet<>(Utf8Order.INSTANCE);
 
     /** The peers that have left Raft's configuration. */
     final Set<PeerId> removed = new HashSet<>();

@@ -43,13 +43,14 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 
 /** What the simulated CRDT and Raft have in common. Both keep the real rows on the peer's disk. */
 abstract class SimulatedConsensus extends StoredRecords
-        implements Consensus, ConditionalConsensus, Membership, TrustPolicy, TrustSource {
+        implements Consensus, RecordQuorum, ConditionalConsensus, Membership, TrustPolicy, TrustSource {
 
     final SimulatedProcess process;
     final SimulatedPeer peer;

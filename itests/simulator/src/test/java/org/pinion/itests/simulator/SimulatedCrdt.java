@@ -52,6 +52,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
+import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.state.PinStateComponent;
@@ -68,6 +69,7 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     private final TrustedPeers trusted;
     private final SimulatedRecordLog records;
     private final RecordExchange exchange;
+    private final SimulatedRecordLog.Quorum quorum;
     private final Map<SetKey, PinOperation> group = new LinkedHashMap<>();
 
     /** The daemon adds the peers of {@code --bootstrap} to {@code trusted_peers}. */
@@ -86,6 +88,7 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
         records = new SimulatedRecordLog(store(), recordFeed, peer.id, this, agreement, process::hasJoined);
         exchange = (RecordExchange) cluster.recordLog;
         exchange.opened(peer, records);
+        quorum = records.serve(peer.id, process.parts, () -> exchange.greet(peer));
         replica = new Replica(new ReplicaStorage(store(), state, state, codec));
         while (replica.hasPinsToAdopt()) {
             announce(replica.adopt());
@@ -317,5 +320,31 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     @Override
     public Affiliation affiliation(PeerId other) {
         return Affiliation.SAME;
+    }
+
+    @Override
+    public CompletionStage<Void> catchUp() {
+        return quorum.catchUp().get();
+    }
+
+    @Override
+    public CompletionStage<Void> replicate() {
+        return quorum.replicate().get();
+    }
+
+    @Override
+    public int voters() {
+        return quorum.voters().get();
+    }
+
+    /** The conditions of a single member are tested with the real component. */
+    @Override
+    public boolean checksConditions() {
+        return false;
+    }
+
+    @Override
+    public CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
+        return CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, "several members"));
     }
 }

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.pinion.common.Waits;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.log.ConditionalCommand;
@@ -41,6 +42,7 @@ import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.state.PinState;
 import org.pinion.state.PinStateComponent;
 
@@ -73,7 +75,57 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     @Override
     CompletionStage<Void> log(RecordChange change) {
         records.checkSpace(change);
-        return commit(other -> ((SimulatedRaft) other).apply(change));
+        CompletionStage<Void> applied = commit(other -> ((SimulatedRaft) other).apply(change));
+        String name = change.table() + "/" + change.key();
+        if (change.value() == null) {
+            cluster.committedRecords.remove(name);
+        } else {
+            cluster.committedRecords.add(name);
+        }
+        return applied;
+    }
+
+    @Override
+    public CompletionStage<Void> catchUp() {
+        return process.call(() -> {
+            int index = cluster.pinLog.size();
+            for (int polls = 0; !cluster.hasQuorum(peer) || peer.applied.cardinality() < index; polls++) {
+                if (polls == 500 || !cluster.hasQuorum(peer)) {
+                    throw new ClusterException(ErrorCode.UNAVAILABLE, "no majority has responded");
+                }
+                Waits.pause(Duration.ofMillis(10), new CompletableFuture<>());
+            }
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> replicate() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public int voters() {
+        return cluster.voters().size();
+    }
+
+    @Override
+    public boolean checksConditions() {
+        return true;
+    }
+
+    @Override
+    public CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
+        return after(peer.beforeRecordWrite, () -> {
+            String table = record.table() + "/";
+            String first = cluster.committedRecords.ceiling(table + prefix);
+            boolean holds = expectedKey.equals(
+                    first != null && first.startsWith(table + prefix) ? first.substring(table.length()) : "");
+            return (holds
+                            ? log(new RecordChange(record.table(), record.key(), record.value(), 0))
+                            : commit(other -> {}))
+                    .thenApply(applied -> holds);
+        });
     }
 
     private void apply(RecordChange change) {

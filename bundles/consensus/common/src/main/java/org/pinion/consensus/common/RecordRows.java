@@ -84,6 +84,27 @@ public final class RecordRows {
         return scan(store, LIVE, RecordChange.name(table, prefix)).map(RecordChange::toRecord);
     }
 
+    /** The same from a key on. */
+    public static Cursor<ClusterRecord> records(Datastore store, String table, String prefix, String fromKey) {
+        byte[] first = join(LIVE, RecordChange.name(table, prefix));
+        byte[] from = join(LIVE, RecordChange.name(table, fromKey));
+        byte[] end = end(first);
+        if (Arrays.compareUnsigned(from, end) >= 0) {
+            return Cursor.empty();
+        }
+        return store.scan(Space.META, Arrays.compareUnsigned(from, first) > 0 ? from : first, end)
+                .map(row -> decode(row, LIVE).toRecord());
+    }
+
+    /** Whether a record may be added as {@link org.pinion.spi.records.RecordQuorum#addIfFirst} defines it. */
+    public static boolean isFirst(Datastore store, String table, String prefix, String expectedKey) {
+        return records(store, table, prefix).take(1).stream()
+                .map(ClusterRecord::key)
+                .findFirst()
+                .orElse("")
+                .equals(expectedKey);
+    }
+
     /** All tombstones, sorted by name. */
     public static Cursor<RecordChange> tombstones(Datastore store) {
         return scan(store, DELETED, new byte[0]);

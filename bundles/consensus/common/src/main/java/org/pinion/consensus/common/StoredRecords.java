@@ -68,6 +68,11 @@ public abstract class StoredRecords implements ClusterRecords, RecordChanges {
     }
 
     @Override
+    public final Cursor<ClusterRecord> scan(String table, String prefix, String fromKey) {
+        return ClusterRecord.isTable(table) ? RecordRows.records(store(), table, prefix, fromKey) : Cursor.empty();
+    }
+
+    @Override
     public final List<String> tables() {
         return RecordRows.tables(store());
     }

@@ -48,6 +48,7 @@ import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
+import org.pinion.consensus.raft.writes.ConditionalRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -81,8 +82,10 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -103,6 +106,7 @@ import org.slf4j.LoggerFactory;
             TrustPolicy.class,
             Quorum.class,
             ClusterRecords.class,
+            RecordQuorum.class,
             ProblemSource.class,
             FigureSource.class
         },
@@ -110,7 +114,14 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
 public final class RaftConsensus extends StoredRecords
-        implements Consensus, ConditionalConsensus, Membership, TrustSource, Quorum, ProblemSource, FigureSource {
+        implements Consensus,
+                ConditionalConsensus,
+                Membership,
+                TrustSource,
+                Quorum,
+                RecordQuorum,
+                ProblemSource,
+                FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(5);
     private static final Duration MAX_START_WAIT = Duration.ofSeconds(5);
@@ -297,6 +308,33 @@ public final class RaftConsensus extends StoredRecords
     @Override
     protected CompletionStage<Void> replicate(RecordChange change) {
         return withNode(running -> running.write(new RecordCommand(change)));
+    }
+
+    @Override
+    public CompletionStage<Void> catchUp() {
+        return withNode(RaftNode::catchUp);
+    }
+
+    /** Every record that this peer has is committed. */
+    @Override
+    public CompletionStage<Void> replicate() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public int voters() {
+        return peers().size();
+    }
+
+    @Override
+    public boolean checksConditions() {
+        return true;
+    }
+
+    @Override
+    public CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
+        RecordChange change = new RecordChange(record.table(), record.key(), record.value(), 0);
+        return asWriter(running -> running.write(new ConditionalRecord(change, prefix, expectedKey)));
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
@@ -31,6 +32,7 @@ import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.raft.engine.LeaderForwarder;
 import org.pinion.consensus.raft.engine.RatisEngine;
+import org.pinion.consensus.raft.engine.ReadBarrier;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.DataFolder;
 import org.pinion.consensus.raft.log.LogCommand;
@@ -48,9 +50,12 @@ import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
+import org.pinion.consensus.raft.writes.ConditionalRecord;
+import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.ConditionalSender;
 import org.pinion.consensus.raft.writes.GroupCommit;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
+import org.pinion.consensus.raft.writes.LeaderRecordWrites;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -87,6 +92,9 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final GroupCommit conditionalWrites;
     private final ConditionalSender conditionalSender;
     private final RaftRequestHandler requests;
+    private final LeaderRecordWrites leaderRecords;
+    private final ReadBarrier barrier;
+    private final Duration networkTimeout;
     private final RecordStorage records;
     private final RecordGate recordGate;
     private final VoteGate votes;
@@ -152,7 +160,10 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         conditionalWrites = new GroupCommit(lane, conditionalSender, settings, answers, context.executors()::nanoTime);
         members = new MemberManager(self, engine, transport, forwarder, recordGate, settings, context.executors());
         readiness = new RaftReadiness(engine, members, votes, lane, settings);
-        requests = new RaftRequestHandler(engine, rpc, leaderWrites, members, recordGate, votes);
+        networkTimeout = settings.networkTimeout();
+        leaderRecords = new LeaderRecordWrites(engine, storage.store(), recordGate, networkTimeout);
+        barrier = new ReadBarrier(self, engine, transport);
+        requests = new RaftRequestHandler(engine, rpc, leaderWrites, leaderRecords, members, recordGate, votes);
         transport.serve(requests::handle);
         votes.watch(engine);
         readiness.check();
@@ -231,6 +242,36 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         return lane.executeAlways(() -> onLane.complete(change))
                 ? written
                 : CompletableFuture.failedFuture(notRunning());
+    }
+
+    /** Submits a record with a condition, once, and completes with its outcome when this peer has applied the entries up to it. */
+    CompletionStage<Boolean> write(ConditionalRecord write) {
+        CompletableFuture<Void> onLane = new CompletableFuture<>();
+        CompletionStage<Boolean> written = onLane.thenCompose(turn -> {
+                    records.checkSpace(write.change());
+                    return commit(write);
+                })
+                .thenCompose(response -> engine.applied(response.index())
+                        .thenApply(done -> response.accepted().get(0))
+                        .orTimeout(networkTimeout.toMillis(), TimeUnit.MILLISECONDS));
+        return lane.executeAlways(() -> onLane.complete(null)) ? written : CompletableFuture.failedFuture(notRunning());
+    }
+
+    private CompletionStage<ConditionalResponse> commit(ConditionalRecord write) {
+        PeerId leader = leader();
+        if (leader == null) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "there is no leader, which takes a majority of the members; try again");
+        }
+        return leader.equals(self)
+                ? leaderRecords.commit(write)
+                : forwarder
+                        .forward(leader, RequestType.CONDITIONAL_RECORD, write.encode(), networkTimeout)
+                        .thenApply(ConditionalResponse::decode);
+    }
+
+    CompletionStage<Void> catchUp() {
+        return barrier.pass();
     }
 
     /** Returns why records cannot be written, if there is a reason. */

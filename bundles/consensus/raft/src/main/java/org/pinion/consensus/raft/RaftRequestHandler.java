@@ -25,17 +25,20 @@ import org.pinion.consensus.raft.membership.MemberManager;
 import org.pinion.consensus.raft.membership.RecordGate;
 import org.pinion.consensus.raft.membership.VoteGate;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
+import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.consensus.raft.transport.RequestType;
+import org.pinion.consensus.raft.writes.ConditionalRecord;
 import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
+import org.pinion.consensus.raft.writes.LeaderRecordWrites;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
 
 /** Serves the requests of other peers to one {@link RaftNode}. Thread-safe; methods block on the disk. */
 final class RaftRequestHandler {
     private final RatisEngine engine;
     private final Libp2pRaftRpc rpc;
     private final LeaderPinWrites leaderWrites;
+    private final LeaderRecordWrites recordWrites;
     private final MemberManager members;
     private final RecordGate recordGate;
     private final VoteGate votes;
@@ -44,12 +47,14 @@ final class RaftRequestHandler {
             RatisEngine engine,
             Libp2pRaftRpc rpc,
             LeaderPinWrites leaderWrites,
+            LeaderRecordWrites recordWrites,
             MemberManager members,
             RecordGate recordGate,
             VoteGate votes) {
         this.engine = engine;
         this.rpc = rpc;
         this.leaderWrites = leaderWrites;
+        this.recordWrites = recordWrites;
         this.members = members;
         this.recordGate = recordGate;
         this.votes = votes;
@@ -62,10 +67,6 @@ final class RaftRequestHandler {
                 RequestId id = RequestId.read(request);
                 byte[] entry = new byte[request.remaining()];
                 request.get(entry);
-                // A malformed entry must never enter the log. LeaderPinWrites decodes those with pins.
-                if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
-                    RecordCommand.decode(ByteBuffer.wrap(entry));
-                }
                 yield commitAsLeader(id, entry).thenApply(index -> {
                     rpc.notifyCommit(sender); // The sender is waiting to apply this entry.
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
@@ -77,9 +78,17 @@ final class RaftRequestHandler {
                 ByteBuffer request = ByteBuffer.wrap(content);
                 yield respond(sender, leaderWrites.commit(RequestId.read(request), ConditionalCommand.decode(request)));
             }
+            case CONDITIONAL_RECORD ->
+                respond(sender, recordWrites.commit(ConditionalRecord.decode(ByteBuffer.wrap(content))));
             case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
-            case STATUS -> CompletableFuture.completedFuture(engine.view().encode());
+            case STATUS -> {
+                MemberStatus status = engine.view();
+                if (content.length == Long.BYTES && ByteBuffer.wrap(content).getLong() < status.committed()) {
+                    rpc.notifyCommit(sender); // A read barrier is about to wait for that index.
+                }
+                yield CompletableFuture.completedFuture(status.encode());
+            }
             case VOTE -> {
                 recordGate.checkCandidate(sender);
                 votes.requireVoter();
@@ -98,14 +107,8 @@ final class RaftRequestHandler {
 
     /** Commits an unconditional entry of this peer or of a follower, and returns its index. */
     CompletableFuture<Long> commitAsLeader(RequestId id, byte[] entry) {
-        if (RecordCommand.isEntry(ByteBuffer.wrap(entry))) {
-            try {
-                recordGate.admitRecords(engine::members);
-            } catch (ClusterException refused) {
-                return CompletableFuture.failedFuture(refused);
-            }
-            return engine.commit(id, entry);
-        }
-        return leaderWrites.commit(id, entry);
+        return RecordCommand.isEntry(ByteBuffer.wrap(entry))
+                ? recordWrites.commit(id, entry)
+                : leaderWrites.commit(id, entry);
     }
 }

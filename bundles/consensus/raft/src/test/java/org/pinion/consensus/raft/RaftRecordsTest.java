@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -210,6 +211,38 @@ class RaftRecordsTest {
                 RecordRows.stage(batch, new RecordChange(table, key, new byte[] {1}, 0));
             }
             store.write(batch, Durability.SYNC);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aBarrierShowsAWriteAtAFollowerAndOneOfConcurrentConditionalWritesWins() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            List<TestPeer> peers = List.of(cluster.start("a"), cluster.start("b"), cluster.start("c"));
+            for (int round = 0; round < 20; round++) {
+                String prefix = "lock" + round + "/";
+                put(peers.get(round % 3), prefix + "z");
+                TestPeer reader = peers.get((round + 1) % 3);
+                TestCluster.join(reader.consensus().catchUp().toCompletableFuture());
+                assertThat(keys(reader)).contains(prefix + "z");
+                List<CompletableFuture<Boolean>> writes = peers.stream()
+                        .map(peer -> peer.consensus()
+                                .addIfFirst(
+                                        new ClusterRecord("t", prefix + peer.name(), new byte[0]), prefix, prefix + "z")
+                                .toCompletableFuture())
+                        .toList();
+                assertThat(writes.stream().map(CompletableFuture::join)).containsExactlyInAnyOrder(true, false, false);
+                assertThat(peers)
+                        .allSatisfy(peer -> assertThat(keys(peer))
+                                .filteredOn(key -> key.startsWith(prefix))
+                                .hasSize(2));
+            }
+            TestPeer leader = cluster.leader();
+            peers.stream().filter(peer -> peer != leader).forEach(TestPeer::disconnect);
+            assertThat(leader.consensus().catchUp())
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .withMessageContaining("majority");
         }
     }
 }

@@ -14,6 +14,7 @@
 package org.pinion.consensus.crdt.records;
 
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.pinion.consensus.common.RecordChange;
@@ -22,6 +23,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.MemberAgreement;
 
 /** Opens the real {@link RecordLog} to the simulator, which carries its pages without streams. */
@@ -67,4 +69,34 @@ public final class SimulatedRecordLog {
             throw diskFull;
         }
     }
+
+    /** A real peer responds to the first request of a stream even if it has no changes. */
+    public void greet(PeerId id, SimulatedRecordLog source) {
+        if (!isBehind(id, source)) {
+            log.progress().mergedToEnd(id, log.positionIn(id));
+        }
+    }
+
+    /** Starts the real majority writes and read barriers. {@code beforeUse} throws while the peer may not use them. */
+    public Quorum serve(PeerId self, Parts parts, Runnable beforeUse) {
+        RecordMajority majority = new RecordMajority(
+                self,
+                parts,
+                () -> {
+                    beforeUse.run();
+                    return log.progress();
+                },
+                peer -> false);
+        majority.serve();
+        return new Quorum(
+                majority::catchUp,
+                majority::replicate,
+                () -> 1 + majority.otherVoters().size());
+    }
+
+    /** The methods of {@link RecordMajority}. */
+    public record Quorum(
+            Supplier<CompletionStage<Void>> catchUp,
+            Supplier<CompletionStage<Void>> replicate,
+            Supplier<Integer> voters) {}
 }

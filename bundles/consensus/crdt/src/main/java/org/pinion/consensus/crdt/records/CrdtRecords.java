@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -31,10 +32,12 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.consensus.NamedCluster;
@@ -50,8 +53,10 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.toolkit.internal.MemberAgreement;
 import org.slf4j.Logger;
@@ -65,11 +70,11 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         name = "org.pinion.consensus.crdt.records",
-        service = {ClusterRecords.class, RecordSync.class, ProblemSource.class, FigureSource.class},
+        service = {ClusterRecords.class, RecordSync.class, RecordQuorum.class, ProblemSource.class, FigureSource.class},
         immediate = true,
         configurationPid = "org.pinion.consensus.crdt",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class CrdtRecords extends StoredRecords implements RecordSync, ProblemSource, FigureSource {
+public final class CrdtRecords extends StoredRecords implements RecordSync, RecordQuorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
     private static final String BEHIND = "records-behind";
     private static final Duration BEHIND_PATIENCE = Duration.ofMinutes(1);
@@ -89,6 +94,7 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
     private final Part<MemberAgreement> agreement;
     private final PendingRecords pending;
     private final LastingProblem behind;
+    private final RecordMajority majority;
 
     @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE)
     private volatile List<RecordListener> listeners = List.of();
@@ -124,6 +130,8 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
         cluster = parts.of(NamedCluster.class);
         config = parts.of(ClusterConfig.class);
         agreement = parts.of(MemberAgreement.class);
+        majority = new RecordMajority(host.id(), parts, this::progress, this::runsAnotherProgram);
+        majority.serve();
         Part<JoinState> join = parts.of(JoinState.class);
         join.listen(() -> awaitJoin(join.now()));
         awaitJoin(join.now());
@@ -239,6 +247,63 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
     @Override
     protected CompletionStage<Void> replicate(RecordChange change) {
         return pending.submit(change);
+    }
+
+    private LogProgress progress() {
+        RecordReplica running = replica;
+        if (running == null || !joined) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, unavailable().orElse("this peer has not joined its cluster yet; try again"));
+        }
+        return running.progress();
+    }
+
+    private boolean runsAnotherProgram(PeerId peer) {
+        String agent =
+                host.peerstore().info(peer).map(info -> info.agentVersion()).orElse("");
+        return !agent.isEmpty() && !agent.startsWith("pinion/");
+    }
+
+    @Override
+    public CompletionStage<Void> catchUp() {
+        return majority.catchUp();
+    }
+
+    @Override
+    public CompletionStage<Void> replicate() {
+        return majority.replicate();
+    }
+
+    @Override
+    public int voters() {
+        return 1 + majority.otherVoters().size();
+    }
+
+    @Override
+    public boolean checksConditions() {
+        return voters() == 1;
+    }
+
+    @Override
+    public CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
+        CompletableFuture<Void> onLane = new CompletableFuture<>();
+        CompletionStage<Boolean> added = onLane.thenApply(turn -> {
+            Optional<String> obstacle = checksConditions()
+                    ? unavailable()
+                    : Optional.of(
+                            "a CRDT cluster of several members cannot check the condition of a write; use Raft for that");
+            if (obstacle.isPresent()) {
+                throw new ClusterException(ErrorCode.NOT_SUPPORTED, obstacle.get());
+            }
+            boolean isFirst = RecordRows.isFirst(store(), record.table(), prefix, expectedKey);
+            if (isFirst) {
+                write(List.of(new RecordChange(record.table(), record.key(), record.value(), 0)));
+            }
+            return isFirst;
+        });
+        return lane.executeAlways(() -> onLane.complete(null))
+                ? added
+                : CompletableFuture.failedFuture(PendingRecords.stopping());
     }
 
     @Override

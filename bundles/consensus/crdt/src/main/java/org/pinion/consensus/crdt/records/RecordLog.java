@@ -81,12 +81,21 @@ final class RecordLog {
 
     /** Merges a page of another peer's log durably, and returns the changes that took effect. */
     List<RecordChange> merge(PeerId source, RecordProtocol.Page page) {
-        if (page.entries().isEmpty() && page.position().equals(positionIn(source))) {
-            return List.of();
+        List<RecordChange> changes = List.of();
+        if (!page.entries().isEmpty() || !page.position().equals(positionIn(source))) {
+            WriteBatch batch = new WriteBatch();
+            rows.stagePosition(batch, source, page.position());
+            changes = revertAfter(apply(batch, accepted(source, page), RecordLog::newer));
         }
-        WriteBatch batch = new WriteBatch();
-        rows.stagePosition(batch, source, page.position());
-        return revertAfter(apply(batch, accepted(source, page), RecordLog::newer));
+        if (page.isLast()) {
+            rows.progress().mergedToEnd(source, page.position());
+        }
+        return changes;
+    }
+
+    /** Thread-safe. */
+    LogProgress progress() {
+        return rows.progress();
     }
 
     /** Merges only the withdrawals of a page. The position stays, so the page is read again. */

@@ -51,6 +51,7 @@ final class RecordLogRows {
 
     private final Datastore store;
     private final long epoch = UUID.randomUUID().getLeastSignificantBits();
+    private final LogProgress progress = new LogProgress();
     private LogEpochs epochs = LogEpochs.NONE;
 
     /** Rebuilds the log if the records come from an import or from Raft. */
@@ -60,7 +61,7 @@ final class RecordLogRows {
         if (row == null) {
             rebuild();
         } else {
-            epochs = LogEpochs.decode(row);
+            setEpochs(LogEpochs.decode(row));
         }
     }
 
@@ -122,7 +123,17 @@ final class RecordLogRows {
     void commit(WriteBatch batch, long last) {
         LogEpochs extended = epochs.extendedTo(new LogPosition(epoch, last));
         store.write(batch.put(Space.META, EPOCHS, extended.encode()), Durability.SYNC);
-        epochs = extended;
+        setEpochs(extended);
+    }
+
+    private void setEpochs(LogEpochs now) {
+        epochs = now;
+        progress.written(new LogProgress.End(now.end().epoch(), epoch, now.end().sequence()));
+    }
+
+    /** Thread-safe. */
+    LogProgress progress() {
+        return progress;
     }
 
     LogPosition positionIn(PeerId source) {

@@ -122,6 +122,11 @@ final class RecordReplica {
     }
 
     /** Thread-safe. */
+    LogProgress progress() {
+        return session.log().progress();
+    }
+
+    /** Thread-safe. */
     boolean isComplete() {
         return receiver.isComplete();
     }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -206,5 +207,17 @@ class CrdtRecordsTest {
         b.full = false;
         a.put("three", "3");
         b.awaitAll(Map.of("one", "1", "two", "2", "three", "3"));
+    }
+
+    @Test
+    void aScanBeginsAtAKeyAndStaysWithinItsPrefix() throws IOException {
+        RecordsPeer a = start("a");
+        List.of("a", "b1", "b2", "b3", "c").forEach(key -> a.put(key, ""));
+        Function<String, List<String>> from =
+                key -> a.records.scan("t", "b", key).map(ClusterRecord::key).take(9);
+        assertThat(from.apply("")).containsExactly("b1", "b2", "b3");
+        assertThat(from.apply("b2")).containsExactly("b2", "b3");
+        assertThat(from.apply("b20")).containsExactly("b3");
+        assertThat(from.apply("d")).isEmpty();
     }
 }

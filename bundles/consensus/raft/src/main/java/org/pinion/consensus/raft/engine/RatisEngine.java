@@ -250,9 +250,11 @@ public final class RatisEngine implements AutoCloseable {
     public MemberStatus view() {
         DivisionInfo info = division.getInfo();
         RaftLog log = division.getRaftLog();
+        // In this order, a leader that is deposed meanwhile cannot claim the later term.
+        long term = info.getCurrentTerm();
         PeerId leader = leader();
         return new MemberStatus(
-                info.getCurrentTerm(),
+                term,
                 leader == null ? "" : leader.toString(),
                 lastIndex(),
                 commitIndex(),

@@ -36,7 +36,9 @@ public enum RequestType {
     /** A follower forwards changes of the pin set with their conditions. */
     CONDITIONAL_WRITE(9),
     /** A conditional write with a request ID, by which the follower recognizes its entry in the log. */
-    IDENTIFIED_WRITE(10);
+    IDENTIFIED_WRITE(10),
+    /** A follower forwards a record with its condition. */
+    CONDITIONAL_RECORD(11);
 
     private static final RequestType[] ALL = values();
 

@@ -35,7 +35,7 @@ public record ConditionalResponse(long index, BitSet accepted) {
                 .array();
     }
 
-    static ConditionalResponse decode(byte[] response) {
+    public static ConditionalResponse decode(byte[] response) {
         ByteBuffer in = ByteBuffer.wrap(response);
         return new ConditionalResponse(in.getLong(), BitSet.valueOf(in));
     }

@@ -16,13 +16,9 @@ package org.pinion.consensus.raft.writes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.LogCommand;
@@ -39,23 +35,18 @@ public final class LeaderPinWrites {
     private final RatisEngine engine;
     private final PinStorage storage;
     private final Duration timeout;
-
-    /**
-     * The CIDs that may have an unapplied entry, oldest first, each with an upper bound of its index once its request has ended. The entry of a
-     * failed request may still be committed.
-     */
-    private final Map<Cid, CompletableFuture<Long>> inFlight = new LinkedHashMap<>();
+    private final UnappliedChanges<Cid> unapplied;
 
     /** The client of the conditional writes that arrive without a request ID. */
     private final UUID anonymousClient = UUID.randomUUID();
 
     private long anonymousRequests;
-    private long term;
 
     public LeaderPinWrites(RatisEngine engine, PinStorage storage, Duration timeout) {
         this.engine = engine;
         this.storage = storage;
         this.timeout = timeout;
+        unapplied = new UnappliedChanges<>(engine);
     }
 
     /** Commits an unconditional entry, as {@link RatisEngine#commit} does. Throws if it is malformed. */
@@ -76,44 +67,17 @@ public final class LeaderPinWrites {
      * @param id must be new, because a retry may accept other changes than the entry in the engine's retry cache
      */
     public synchronized CompletableFuture<ConditionalResponse> commit(RequestId id, List<ConditionalCommand> group) {
-        forgetSettled();
-        engine.requireLeader(term);
-        BitSet accepted = ConditionalCommand.check(group, storage, inFlight.keySet());
+        BitSet accepted = ConditionalCommand.check(group, storage, unapplied.keys());
         if (accepted.isEmpty()) {
-            // The response waits for the conflicting entries, so that the sender can be notified of their commit.
-            long last = engine.lastIndex();
-            ConditionalResponse rejected = new ConditionalResponse(last, accepted);
-            return engine.applied(last)
-                    .thenApply(done -> rejected)
-                    .completeOnTimeout(rejected, timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return unapplied.rejection(timeout);
         }
         List<PinCommand> changes = ConditionalCommand.changes(group, accepted);
-        engine.requireLeader(term);
+        unapplied.requireLeader();
         CompletableFuture<Long> committed = engine.commit(id, LogCommand.encode(changes));
         return track(changes, committed).thenApply(index -> new ConditionalResponse(index, accepted));
     }
 
     private CompletableFuture<Long> track(List<PinCommand> changes, CompletableFuture<Long> committed) {
-        forgetSettled();
-        CompletableFuture<Long> last = committed.exceptionally(unknown -> engine.lastIndex());
-        for (PinCommand change : changes) {
-            inFlight.remove(change.cid());
-            inFlight.put(change.cid(), last);
-        }
-        return last.thenCompose(known -> committed);
-    }
-
-    private void forgetSettled() {
-        long current = engine.term();
-        if (current != term) {
-            // Before a leader is ready, every entry of an earlier term has been applied or discarded.
-            inFlight.clear();
-            term = current;
-        }
-        long applied = engine.appliedIndex();
-        Iterator<CompletableFuture<Long>> indexes = inFlight.values().iterator();
-        while (indexes.hasNext() && indexes.next().getNow(Long.MAX_VALUE) <= applied) {
-            indexes.remove();
-        }
+        return unapplied.track(changes.stream().map(PinCommand::cid).toList(), committed);
     }
 }
