@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.QuotaExceededException;
+import org.pinion.spi.access.UsageSource;
 import org.pinion.spi.names.VersionOwners;
 import org.pinion.spi.names.VersionReservations;
 import org.pinion.spi.part.Part;
@@ -48,6 +49,7 @@ final class Quotas implements ByteQuotas {
     private final Part<VersionOwners> versions;
     private final Part<VersionReservations> reservations;
     private final OwnVersions named;
+    private final List<UsageSource> otherSources;
     private final RequestRows rows;
     private final RequestIndexer indexer;
     private final SharedPins pins;
@@ -60,6 +62,7 @@ final class Quotas implements ByteQuotas {
         versions = parts.of(VersionOwners.class);
         reservations = parts.of(VersionReservations.class);
         named = new OwnVersions(parts);
+        otherSources = parts.all(UsageSource.class, () -> {});
         this.rows = rows;
         this.indexer = indexer;
         this.pins = pins;
@@ -88,6 +91,9 @@ final class Quotas implements ByteQuotas {
         indexer.refresh();
         SortedSet<String> users = new TreeSet<>(keptVersions().keySet());
         users.addAll(named.users());
+        for (UsageSource source : otherSources) {
+            users.addAll(source.bytesByUser().keySet());
+        }
         rows.users().forEach(users::add);
         limits.keys("").forEach(users::add);
         users.remove(EVERYBODY);
@@ -104,7 +110,7 @@ final class Quotas implements ByteQuotas {
         return usage.plus(Usage.ofBytes(uploading.getOrDefault(user, 0L))).plus(ofVersions(user));
     }
 
-    /** The kept versions of a user's sites count with their bytes, and those of the user's pin names as pins too. */
+    /** The kept versions of a user's sites and the content of other bundles count with their bytes, and the versions of pin names as pins too. */
     Usage ofVersions(String user) {
         List<Request> ofPins = named.of(user);
         long bytes = Stream.concat(
@@ -112,6 +118,9 @@ final class Quotas implements ByteQuotas {
                         ofPins.stream().map(Request::cid))
                 .mapToLong(cid -> Math.max(0, pins.size(cid)))
                 .sum();
+        for (UsageSource source : otherSources) {
+            bytes += source.bytesByUser().getOrDefault(user, 0L);
+        }
         return new Usage(bytes, 0, ofPins.size(), 0);
     }
 
