@@ -15,6 +15,7 @@ package org.pinion.ipld.dag.unixfs;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Iterator;
 import java.util.List;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.dag.DagPb;
@@ -69,6 +70,31 @@ public final class FileImporter {
             case BALANCED -> importer.balanced(options.rawLeaves());
             case TRICKLE -> importer.trickle(UNBOUNDED, attributes);
         };
+    }
+
+    /**
+     * Builds the inner nodes of a balanced file over leaves that exist already. The result is that of {@link #addFile} for content whose
+     * chunks are these leaves. The sink gets only the inner nodes.
+     *
+     * @param leaves at least one
+     */
+    public static DagRoot join(Iterator<DagRoot> leaves, ImportOptions options, BlockSink sink) throws IOException {
+        NodeWriter writer = new NodeWriter(options, sink);
+        DagRoot root = leaves.next();
+        for (int depth = 1; leaves.hasNext(); depth++) {
+            InnerNode higher = new InnerNode();
+            higher.add(root);
+            root = join(higher, depth, leaves, options.maxLinks(), writer);
+        }
+        return root;
+    }
+
+    private static DagRoot join(InnerNode node, int depth, Iterator<DagRoot> leaves, int maxLinks, NodeWriter writer)
+            throws IOException {
+        while (node.size() < maxLinks && leaves.hasNext()) {
+            node.add(depth == 1 ? leaves.next() : join(new InnerNode(), depth - 1, leaves, maxLinks, writer));
+        }
+        return node.put(writer, FileAttributes.NONE);
     }
 
     /** Gives the sink the node of a symbolic link. */
