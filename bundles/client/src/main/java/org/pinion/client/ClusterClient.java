@@ -231,6 +231,13 @@ public final class ClusterClient extends ClusterTopics
         return http.stream("GET", "/allocations?filter=" + encode(filter), PinRecords::pin);
     }
 
+    /** The peer leaves them out. One of IPFS Cluster or of an earlier release sends all pins. */
+    @Override
+    public Cursor<Pin> allocationsExcept(String filter, String ownerKind) {
+        return http.stream(
+                "GET", "/allocations?filter=" + encode(filter) + "&except-owner=" + encode(ownerKind), PinRecords::pin);
+    }
+
     /** All pins, as they come; see {@link #allocations(String)}. */
     public void allocations(String filter, Consumer<Pin> each) {
         allocations(filter).forEach(each);

@@ -131,6 +131,16 @@ public abstract class ClusterTopics {
         return new GuardCalls(documents());
     }
 
+    /** Lists buckets and their objects, and makes snapshots. */
+    public final BucketCalls buckets() {
+        return new BucketCalls(documents());
+    }
+
+    /** Switches the S3 API on, and manages its access keys. */
+    public final AccessKeyCalls accessKeys() {
+        return new AccessKeyCalls(documents());
+    }
+
     /** Lists, restores and deletes the unpinned content that the peers still keep. */
     public final TrashCalls trash() {
         return new TrashCalls(documents());

@@ -85,6 +85,10 @@ final class DocumentRequest {
         return this;
     }
 
+    DocumentRequest withUnlessEmpty(String name, String value) {
+        return value.isEmpty() ? this : with(name, value);
+    }
+
     DocumentRequest with(QueryString more) {
         query = query.with(more);
         return this;

@@ -23,6 +23,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.consensus.HistoryReport;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.PinQuery;
 
 /** The shared pin set, over HTTP or within a peer. Every method blocks; who gets a cursor closes it. */
@@ -47,6 +48,15 @@ public interface PinCalls {
      * @param filter comma list of types; empty or {@code all} for all
      */
     Cursor<Pin> allocations(String filter);
+
+    /**
+     * As {@link #allocations(String)}, without the pins whose owners are all of one kind.
+     *
+     * @param ownerKind a kind of owner, such as {@code object}
+     */
+    default Cursor<Pin> allocationsExcept(String filter, String ownerKind) {
+        return allocations(filter).filter(pin -> !OwnerMarks.isOwnedOnlyBy(pin, ownerKind));
+    }
 
     /** Pins that meet conditions, in the order of their CIDs. Peers of the reference give all pins. */
     Cursor<Pin> allocations(PinQuery query);

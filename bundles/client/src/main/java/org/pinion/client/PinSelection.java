@@ -61,6 +61,11 @@ public final class PinSelection {
         return new PinSelection(query, filters.with("owner", owner), order, page, last);
     }
 
+    /** Without the pins whose owners are all of one kind, such as {@code object}. */
+    public PinSelection withoutOwner(String kind) {
+        return new PinSelection(query, filters.with("except-owner", kind), order, page, last);
+    }
+
     /** The order of the pins. */
     public PinSelection withOrder(PinOrder sorting) {
         return new PinSelection(query, filters, sorting, page, last);
@@ -78,6 +83,9 @@ public final class PinSelection {
 
     /** A peer that knows this parameter knows the others too. */
     String newestParameter() {
+        if (filters.has("except-owner")) {
+            return "except-owner";
+        }
         return filters.has("owner") ? "owner" : "search";
     }
 

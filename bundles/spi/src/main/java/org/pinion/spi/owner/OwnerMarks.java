@@ -86,6 +86,16 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
         return false;
     }
 
+    /** Whether all owners of a pin are of one kind, which is not the operator. */
+    public static boolean isOwnedOnlyBy(Pin pin, String kind) {
+        if (!isMarked(pin)) {
+            return false;
+        }
+        OwnerMarks marks = of(pin);
+        return marks.operators == null
+                && marks.listed.stream().allMatch(owner -> owner.kind().equals(kind));
+    }
+
     private static boolean isMark(String key) {
         return key.startsWith(REQUESTS) || key.startsWith(OWNERS) || key.equals(NO_OPERATOR);
     }

@@ -24,4 +24,7 @@ import org.pinion.spi.PinOptions;
  * @param protection why an operator cannot unpin it and how it is released, as the end of a sentence that begins with "it is"; empty if
  *     an operator's unpin ends it
  */
-public record PinOwner(OwnerId id, String label, PinOptions terms, String protection) {}
+public record PinOwner(OwnerId id, String label, PinOptions terms, String protection) {
+    /** A metadata key for the terms of a pin that is only a part of other content. The trash keeps such a pin, but does not list it. */
+    public static final String PART_KEY = "pinion.part";
+}

@@ -66,6 +66,10 @@ final class CommonParameters {
                     "owner",
                     STRING,
                     "Only the pins of an owner: operator, request:USER, version:NAME, name:NAME, follow:PATH, or a kind such as name (Pinion)"),
+            query(
+                    "except-owner",
+                    STRING,
+                    "Leaves out the pins whose owners are all of this kind, such as object (Pinion)"),
             query("type", STRING, "Only these pin types, separated by commas (Pinion)"));
 
     private CommonParameters() {}

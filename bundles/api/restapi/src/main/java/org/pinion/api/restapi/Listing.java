@@ -35,6 +35,7 @@ import org.pinion.spi.state.PinQuery;
  * @param query the conditions
  * @param search the search and the order
  * @param owner whose pins; null = everybody's
+ * @param exceptOwner the kind of owner whose pins are left out unless they have another owner; empty for none
  * @param after start behind this CID; null = from the start
  * @param limit how many at most
  */
@@ -42,6 +43,7 @@ record Listing(
         PinQuery query,
         SearchParameters search,
         @Nullable OwnerFilter owner,
+        String exceptOwner,
         @Nullable Cid after,
         int limit) {
     private static final int MAX_LIMIT = 1_000_000;
@@ -85,6 +87,7 @@ record Listing(
                 query,
                 SearchParameters.of(request),
                 owner.isEmpty() ? null : OwnerFilter.parse(owner),
+                request.parameter("except-owner"),
                 after.isEmpty() ? null : PinParameters.cid(after, "parameter after invalid: "),
                 limit(request.parameter("limit")));
     }
@@ -144,7 +147,7 @@ record Listing(
 
     /** Whether there are conditions, a search or an order. */
     boolean selects() {
-        return !query.equals(PinQuery.ALL) || search.isUsed() || owner != null;
+        return !query.equals(PinQuery.ALL) || search.isUsed() || owner != null || !exceptOwner.isEmpty();
     }
 
     /** The caller in whose name the pins are read. */

@@ -53,11 +53,13 @@ import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinOrder;
+import org.pinion.spi.state.PinQuery;
 import org.pinion.toolkit.internal.PinCopies;
 import org.pinion.toolkit.internal.UnderReplicatedPins;
 
@@ -220,7 +222,9 @@ final class PinRoutes implements AutoCloseable {
     Cursor<Pin> select(Caller caller, Listing listing) {
         Cursor<Pin> pins = find(listing.reader(caller), listing);
         OwnerFilter owner = listing.owner();
-        return owner == null ? pins : owner.select(pins);
+        Cursor<Pin> owned = owner == null ? pins : owner.select(pins);
+        String except = listing.exceptOwner();
+        return except.isEmpty() ? owned : owned.filter(pin -> !OwnerMarks.isOwnedOnlyBy(pin, except));
     }
 
     private Cursor<Pin> find(Caller caller, Listing listing) {
@@ -230,7 +234,7 @@ final class PinRoutes implements AutoCloseable {
             PinOrder.Position start = after == null ? null : search.position(after, () -> pinset.get(caller), sizes);
             return finder.get(caller).search(listing.query(), search.text(), search.order(), start);
         }
-        return listing.selects()
+        return !listing.query().equals(PinQuery.ALL) || listing.owner() != null
                 ? indexes.get(caller).find(listing.query(), listing.after())
                 : pinset.get(caller).list(listing.after());
     }

@@ -16,6 +16,7 @@ package org.pinion.maintenance.trash;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.owner.PinOwner;
 
 /**
  * A removed pin in this peer's trash.
@@ -31,8 +32,10 @@ record TrashEntry(Pin pin, long unpinnedMillis, long uptimeMillis, long bytes) {
         return pin.cid();
     }
 
-    /** Whether a user can pin and unpin it. Shards and cluster DAGs are parts of their meta pin. */
+    /** Whether a user can pin and unpin it. Shards and cluster DAGs are parts of their meta pin, and an owner can mark others. */
     boolean isWhole() {
-        return pin.type() != PinType.SHARD && pin.type() != PinType.CLUSTER_DAG;
+        return pin.type() != PinType.SHARD
+                && pin.type() != PinType.CLUSTER_DAG
+                && !pin.options().metadata().containsKey(PinOwner.PART_KEY);
     }
 }

@@ -1,0 +1,65 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.client;
+
+import java.util.List;
+import org.pinion.json.model.buckets.BucketInfo;
+import org.pinion.json.model.buckets.BucketItem;
+import org.pinion.json.model.buckets.BucketSnapshot;
+
+/** Manages buckets; an S3 client creates them and stores their objects. See {@link ClusterTopics} for threads and errors. */
+public final class BucketCalls {
+    private final DocumentCalls calls;
+
+    BucketCalls(DocumentCalls calls) {
+        this.calls = calls;
+    }
+
+    /** The caller's buckets, or all for a manager. */
+    public List<BucketInfo> list() {
+        return calls.request("GET", "/buckets").list(BucketInfo.class);
+    }
+
+    /**
+     * Up to 1,000 objects and folders of one folder, ordered by key.
+     *
+     * @param prefix the folder with a slash at its end; empty for the top
+     * @param after the last key of the previous page; empty for the first page
+     */
+    public List<BucketItem> objects(String bucket, String prefix, String after) {
+        return calls.request("GET", "/buckets/{name}/objects", bucket)
+                .withUnlessEmpty("prefix", prefix)
+                .withUnlessEmpty("after", after)
+                .list(BucketItem.class);
+    }
+
+    /** Sets the copies that a write waits for and those that the cluster aims for, each from 1 to 100. Stored objects follow in the background. */
+    public BucketInfo setCopies(String bucket, int min, int max) {
+        return calls.request("POST", "/buckets/{name}", bucket)
+                .with("min-copies", min)
+                .with("max-copies", max)
+                .one(BucketInfo.class);
+    }
+
+    /**
+     * Pins a folder of all objects, in place of the bucket's previous snapshot.
+     *
+     * @param skipInvalid whether to leave out the keys that cannot be paths, which otherwise fail the call
+     */
+    public BucketSnapshot snapshot(String bucket, boolean skipInvalid) {
+        return calls.request("POST", "/buckets/{name}/snapshot", bucket)
+                .with("skip-invalid", skipInvalid)
+                .one(BucketSnapshot.class);
+    }
+}
