@@ -52,6 +52,8 @@
     <module>bundles/maintenance/failures</module>
     <module>bundles/policy</module>
     <module>bundles/plugins</module>
+    <module>bundles/buckets</module>
+    <module>bundles/api/s3</module>
     <module>bundles/invitations</module>
     <module>bundles/access/users</module>
     <module>bundles/access/oidc</module>
@@ -177,6 +179,7 @@
     <archunit.version>1.5.1</archunit.version>
     <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
+    <awssdk.version>2.59.7</awssdk.version>
     <bnd.version>7.5.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>

@@ -125,7 +125,7 @@ find_newest_java() {
 # Also sets the variables by which the tests find the programs.
 fetch_tools() {
     local start=$SECONDS incomplete
-    export npm_config_cache=$tools/npm OPENAPI_PYTHON=$tools/openapi/bin/python
+    export npm_config_cache=$tools/npm OPENAPI_PYTHON=$tools/openapi/bin/python S3_TOOLS=$tools/s3/bin
     [ -e "$tools/complete" ] || rm -rf "$tools"
     mkdir -p "$tools"
     fetch_debian_packages
@@ -135,6 +135,7 @@ fetch_tools() {
         fetch_other_nodes
         fetch_npm_clients
         fetch_openapi_generator
+        conda s3 awscli rclone restic
         [ -n "$incomplete" ] || touch "$tools/complete"
     fi
     export PATH=$tools/python/bin:$tools/conda/bin:$PATH

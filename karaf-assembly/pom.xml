@@ -103,6 +103,7 @@
               </bootFeatures>
               <installedFeatures>
                 <feature>pinion-api-ssh</feature>
+                <feature>pinion-s3</feature>
               </installedFeatures>
             </configuration>
           </execution>

@@ -53,10 +53,10 @@ say() {
 took() { echo "$*: $((SECONDS - began)) s"; }
 in_use() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
-# Six ports a peer: REST API, cluster, IPFS swarm, IPFS RPC, IPFS proxy, pinning service; behind them one for each gateway.
+# Six ports a peer: REST API, cluster, IPFS swarm, IPFS RPC, IPFS proxy, pinning service; behind them one for each gateway, and one for S3.
 ports_free() {
     local i
-    for ((i = 0; i < 21; i++)); do
+    for ((i = 0; i < 22; i++)); do
         ! in_use $(($1 + i)) || return 1
     done
 }
@@ -69,7 +69,7 @@ peer_ctl() {
 }
 
 make_peers() {
-    while ! ports_free "$port"; do port=$((port + 21)); done
+    while ! ports_free "$port"; do port=$((port + 22)); done
     mkdir -p "$dir"
     local secret i p json
     secret=$(od -An -v -tx1 -N32 /dev/urandom | tr -d ' \n')
@@ -210,8 +210,15 @@ start_peer 2
 wait_for "peer2 to become ready" 2 is_ready 2
 echo "peer2 is running again"
 
+# The demo's peers ask nobody outside of this machine, so its objects may be public.
+say "Serve S3 at peer0"
+"$service" --config "$dir/peer0" shell -c "feature:install pinion-s3" >/dev/null
+wait_for "the commands of S3" 0 peer_ctl 0 access-keys ls >/dev/null
+(umask 077 && peer_ctl 0 s3 setup --allow-public --listen "/ip4/127.0.0.1/tcp/$((port + 21))" >"$dir/s3.env")
+
 say "Your turn; Ctrl-C stops the peers, and the next demo finds their pins again"
 echo "the site:    $link"
 ! grep -q '"webui"' "$dir/peer0/service.json" || echo "the console: http://127.0.0.1:$port/ui"
 echo "a command:   $ctl --host http://127.0.0.1:$port overview"
+echo "an S3 tool:  env $(grep ^AWS_ "$dir/s3.env" | paste -s -d ' ' -) aws s3 mb s3://photos"
 wait "${pids[@]}"

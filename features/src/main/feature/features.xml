@@ -371,7 +371,7 @@
     <bundle start-level="78">mvn:org.pinion/org.pinion.access.oidc/${project.version}</bundle>
   </feature>
   <feature name="pinion-access-requests" description="The pin requests and quotas of users" version="${project.version}">
-    <details>Also uses, if installed: pinion-access-users, pinion-names-publisher</details>
+    <details>Also uses, if installed: pinion-access-users, pinion-buckets, pinion-names-publisher</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
     <feature>pinion-maintenance-sizes</feature>
@@ -476,6 +476,18 @@
     <feature>pinion-api-restapi</feature>
     <bundle start-level="82">mvn:org.pinion/org.pinion.api.webui/${project.version}</bundle>
   </feature>
+  <feature name="pinion-buckets" description="Opt-in: buckets, whose objects are pins" version="${project.version}">
+    <feature>pinion-cluster</feature>
+    <bundle start-level="78">mvn:org.pinion/org.pinion.buckets/${project.version}</bundle>
+  </feature>
+  <feature name="pinion-api-s3" description="Opt-in: the S3 API and its access keys" version="${project.version}">
+    <details>Also uses, if installed: pinion-access-users</details>
+    <feature>pinion-access-keyring</feature>
+    <feature>pinion-adder</feature>
+    <feature>pinion-api-content</feature>
+    <feature>pinion-buckets</feature>
+    <bundle start-level="85">mvn:org.pinion/org.pinion.api.s3/${project.version}</bundle>
+  </feature>
   <feature name="pinion-api-ssh" description="Opt-in: the shell over SSH" version="${project.version}">
     <feature>pinion-access-audit</feature>
     <feature>pinion-bouncycastle-pkix</feature>
@@ -569,6 +581,10 @@
     <feature>pinion-api-kuborpc</feature>
     <feature>pinion-api-content</feature>
     <feature>pinion-names-resolver</feature>
+  </feature>
+  <feature name="pinion-s3" description="Group: buckets and the S3 API; it is in no profile" version="${project.version}">
+    <feature>pinion-buckets</feature>
+    <feature>pinion-api-s3</feature>
   </feature>
   <feature name="pinion-console" description="Group: the web console" version="${project.version}">
     <feature>pinion-api-webui</feature>

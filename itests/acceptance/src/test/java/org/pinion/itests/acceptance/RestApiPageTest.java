@@ -109,6 +109,8 @@ class RestApiPageTest {
                     missing.removeAll(served().keySet());
                     // These exist only with an issuer.
                     missing.removeIf(route -> route.contains(" /oidc"));
+                    // These need the feature pinion-s3; S3ApiTest calls them.
+                    missing.removeIf(route -> route.matches("\\w+ /(access-keys|buckets|s3)(/.*)?"));
                     return String.join(", ", missing);
                 },
                 peer::log);

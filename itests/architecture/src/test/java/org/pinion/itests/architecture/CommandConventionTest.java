@@ -39,13 +39,14 @@ class CommandConventionTest {
 
     /** The nouns of IPFS Cluster, and things of which a cluster has one. */
     private static final Set<String> SINGULAR_NOUNS = words(
-            "pin health ipfs state audit config denylist gc import placement rebalance repair scrub share trash usage");
+            "pin health ipfs state audit config denylist gc import placement rebalance repair s3 scrub share trash usage");
 
     private static final Set<String> VERBS =
             words("ls show status add create set rm start stop pause resume import export");
 
     /** By noun, the acts and reports that no common verb describes. A synonym of a common verb is an alias instead. */
     private static final Map<String, String> SPECIAL_VERBS = Map.ofEntries(
+            Map.entry("buckets", "snapshot"),
             Map.entry("config", "get unset diff"),
             Map.entry("contexts", "use"),
             Map.entry("denylist", "check"),
@@ -64,6 +65,7 @@ class CommandConventionTest {
             Map.entry("rebalance", "wait"),
             Map.entry("users", "invite"),
             Map.entry("records", "tables"),
+            Map.entry("s3", "setup"),
             Map.entry("scrub", "copies damage"),
             Map.entry("secrets", "switch recovery rotate-recovery"),
             Map.entry("state", "compact"),

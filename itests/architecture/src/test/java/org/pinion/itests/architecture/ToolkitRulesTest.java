@@ -30,6 +30,8 @@ class ToolkitRulesTest {
                     "denylist",
                     "invitations",
                     "plugins",
+                    "buckets",
+                    "api.s3",
                     "api.acme",
                     "api.content",
                     "api.gateway")
@@ -87,6 +89,17 @@ class ToolkitRulesTest {
                 .resideOutsideOfPackages("org.pinion.common", "org.pinion.libp2p.api")
                 .should()
                 .beAssignableTo(LinkedHashMap.class)
+                .check(Bundles.code());
+    }
+
+    @Test
+    void bucketsAndTheS3ApiUseOnlyWhatAThirdPartyCan() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("org.pinion.buckets..", "org.pinion.api.s3..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.pinion.toolkit.internal..", "org.pinion.api.common..")
                 .check(Bundles.code());
     }
 }

@@ -48,6 +48,8 @@ public final class ListedValues {
             Map.entry(Source.JOB, new Listing("/jobs", "peers.jobs.name")),
             Map.entry(Source.GUARD, new Listing("/guards", "name")),
             Map.entry(Source.PLUGIN, new Listing("/plugins", "name")),
+            Map.entry(Source.BUCKET, new Listing("/buckets", "name")),
+            Map.entry(Source.ACCESS_KEY, new Listing("/access-keys", "id")),
             Map.entry(Source.SHARE, new Listing("/shares", "id")),
             Map.entry(Source.INVITATION, new Listing("/invitations", "id")),
             Map.entry(Source.TABLE, new Listing("/records/tables", "table")),

@@ -39,11 +39,14 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.SearchText;
 
 /** The pin set. */
 final class PinCommands {
+    private static final String OBJECTS = "objects";
+    private static final String OBJECT_OWNER = "object";
     private static final String UNDER_REPLICATED = "under-replicated";
     private static final List<String> TYPES = List.of("all", "clusterdag-pin", "meta-pin", "pin", "shard-pin");
 
@@ -209,6 +212,7 @@ final class PinCommands {
         options.add(Option.text(
                 "", "list only the pins whose name contains this in any case, or whose CID starts with it", "search"));
         options.add(Option.flag("list only the pins that are short of copies", UNDER_REPLICATED));
+        options.add(Option.flag("list the pins of objects in buckets too, as --name and --search do", OBJECTS));
         options.add(Option.flag("show the size of each pin", SizeListings.SIZE));
         options.addAll(ListFormat.options("added", "cid", "expires", "name", SizeListings.SIZE, "type"));
         return new Command<>(
@@ -240,11 +244,15 @@ final class PinCommands {
             return;
         }
         PinQuery query = query(call);
+        boolean withObjects = call.flag(OBJECTS) || call.given("name");
         format.showAll(
                 call,
                 call.given("search")
                         ? SizeListings.calls(call).search(query, SearchText.of(call.option("search")))
-                        : SizeListings.calls(call).allocations(query).filter(pin -> query.matches(pin.item())));
+                        : SizeListings.calls(call)
+                                .allocations(query)
+                                .filter(pin -> query.matches(pin.item())
+                                        && (withObjects || !OwnerMarks.isOwnedOnlyBy(pin.item(), OBJECT_OWNER))));
     }
 
     private static PinQuery query(CommandRun call) {
@@ -300,7 +308,13 @@ final class PinCommands {
         } else {
             StringJoiner words = new StringJoiner(",");
             types.forEach(type -> words.add(type.text()));
-            listing(call).showAllPins(call, call.pins().allocations(types.isEmpty() ? "all" : words.toString()));
+            String filter = types.isEmpty() ? "all" : words.toString();
+            listing(call)
+                    .showAllPins(
+                            call,
+                            call.flag(OBJECTS)
+                                    ? call.pins().allocations(filter)
+                                    : call.pins().allocationsExcept(filter, OBJECT_OWNER));
         }
     }
 

@@ -67,7 +67,11 @@ public enum Source {
     /** IDs of share links. */
     SHARE,
     /** The names of the plugins. */
-    PLUGIN;
+    PLUGIN,
+    /** The names of the buckets. */
+    BUCKET,
+    /** IDs of the S3 API's access keys. */
+    ACCESS_KEY;
 
     /** The source of an option's values. An option without a format has the source that is usual for its name. */
     public static Source of(Option option) {

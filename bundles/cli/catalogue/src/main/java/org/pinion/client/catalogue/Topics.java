@@ -38,6 +38,7 @@ public final class Topics {
             task("Sign-in", "login logout contexts whoami"),
             task("Cluster", "overview id peers invitations config plugins secrets follower-template version"),
             task("Content", "add ls cat get share pin status versions trash import denylist"),
+            task("Bucket", "s3 buckets access-keys"),
             task("Publishing", "publish names follows"),
             task("User", "users tokens quotas requests audit"),
             task("Monitoring", "health usage jobs guards webhooks"),
@@ -45,7 +46,9 @@ public final class Topics {
             task("Storage", "disks scrub gc ipfs state records"));
 
     private static final Map<String, String> GROUPS = Map.ofEntries(
+            entry("access-keys", "Manages the keys of S3 clients"),
             entry("audit", "Searches the log of who did what"),
+            entry("buckets", "Shows buckets, and gives a whole one a CID"),
             entry("config", "Shows and changes the settings of the whole cluster"),
             entry("contexts", "Switches between the clusters that you are signed in to"),
             entry("denylist", "Blocks content"),
@@ -69,6 +72,7 @@ public final class Topics {
             entry("records", "Inspects the replicated tables"),
             entry("repair", "Watches and pauses the replacement of lost copies"),
             entry("requests", "Manages what each user has pinned"),
+            entry("s3", "Switches the S3 API on"),
             entry("scrub", "Verifies the stored blocks"),
             entry("secrets", "Rotates the cluster secret, and gets the recovery secret"),
             entry("share", "Creates, lists and revokes links to files and folders"),

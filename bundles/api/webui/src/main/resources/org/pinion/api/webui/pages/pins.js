@@ -123,7 +123,7 @@ function showList(root, query, signal) {
   let statuses = Promise.resolve();
   const pages = new ScrollingTable(table, {
     load: async (cursor) => {
-      const {found, next} = await loadPins({...wanted, ...cursor, size: true}, status, order, signal);
+      const {found, next} = await loadPins({...wanted, ...cursor, 'except-owner': text || status || owner ? null : 'object', size: true}, status, order, signal);
       // The pins of one user come in that user's form, which has no marks.
       const isShared = (pin) => me.sees_all_pins && (owner !== '' || hasInternalMetadata(pin));
       const owners = await ownersWithVersions(found.filter(isShared).map(({cid}) => cid), signal);

@@ -1,0 +1,210 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.s3;
+
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.pinion.buckets.api.Buckets;
+import org.pinion.common.Waits;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.access.SealedValues;
+import org.pinion.spi.access.Sealer;
+import org.pinion.spi.access.Users;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordQuorum;
+import org.pinion.toolkit.table.RowCodec;
+import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
+import org.pinion.toolkit.table.TableRows;
+
+/** The access keys of the cluster. A signature can be checked only with the secret itself, so it is stored sealed. Thread-safe; blocks. */
+public final class AccessKeys implements SealedValues {
+    private static final String TABLE = "access-keys";
+    private static final Pattern ID = Pattern.compile("PK[0-9A-F]{18}");
+    private static final int ID_BYTES = 9;
+    private static final int SECRET_BYTES = 20;
+    private static final int MAX_KEYS = 10_000;
+
+    private final TableRows<Row> keys;
+    private final TableRows<String> revocations;
+    private final Part<Sealer> sealer;
+    private final Part<Users> users;
+    private final Part<RecordQuorum> quorum;
+    private final InstantSource clock;
+    private final SecureRandom random = new SecureRandom();
+
+    /**
+     * The record of a key.
+     *
+     * @param user empty for the operator
+     * @param generation see {@link Users#generation}
+     * @param buckets empty for all that its user and role allow
+     */
+    record Row(
+            String id,
+            String user,
+            int generation,
+            String role,
+            List<String> buckets,
+            Instant created,
+            String sealedSecret) {
+        Caller caller() {
+            return new Caller(
+                    user.isEmpty() ? Caller.Kind.OPERATOR : Caller.Kind.USER,
+                    user,
+                    Role.parse(role),
+                    "access key " + id,
+                    buckets.isEmpty() ? Map.of() : Map.of(Buckets.ONLY, String.join(",", buckets)));
+        }
+    }
+
+    record Key(Row row, String secret) {
+        @Override
+        public String toString() {
+            return row.id;
+        }
+    }
+
+    AccessKeys(Parts parts, InstantSource clock) {
+        this.clock = clock;
+        keys = Table.of(TABLE, RowCodec.json(Row.class)).holdingSealedValues().open(parts);
+        revocations = Table.of("access-key-revocations", RowCodec.TEXT)
+                .withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true))
+                .open(parts);
+        sealer = parts.of(Sealer.class);
+        users = parts.of(Users.class);
+        quorum = parts.of(RecordQuorum.class);
+    }
+
+    Key create(String user, Role role, List<String> buckets) {
+        if (!user.isEmpty() && !users.get().exists(user)) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND, "there is no user " + user + "; add one with \"users add\"");
+        }
+        if (list().size() >= MAX_KEYS) {
+            throw new ClusterException(
+                    ErrorCode.TOO_LARGE,
+                    "the cluster has " + MAX_KEYS + " access keys, which is the limit; remove one");
+        }
+        String id = "PK" + randomHex(ID_BYTES).toUpperCase(Locale.ROOT);
+        String secret = randomHex(SECRET_BYTES);
+        int generation = user.isEmpty() ? 0 : users.get().generation(user);
+        Row row = new Row(id, user, generation, role.text(), buckets, clock.instant(), seal(id, secret));
+        keys.put(id, row);
+        await(RecordQuorum::replicate);
+        return new Key(row, secret);
+    }
+
+    private String randomHex(int count) {
+        byte[] bytes = new byte[count];
+        random.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    private void await(Function<RecordQuorum, CompletionStage<Void>> step) {
+        Waits.await(quorum.call(step), Duration.ofSeconds(30), "reaching a majority");
+    }
+
+    private String seal(String id, String secret) {
+        return Base64.getEncoder()
+                .encodeToString(sealer.get().seal(secret.getBytes(StandardCharsets.UTF_8), TABLE + "/" + id));
+    }
+
+    private Optional<String> open(Row row) {
+        return sealer.get()
+                .open(Base64.getDecoder().decode(row.sealedSecret), TABLE + "/" + row.id)
+                .map(secret -> new String(secret, StandardCharsets.UTF_8));
+    }
+
+    List<Row> list() {
+        return keys.scan("").filter(this::isValid).take(MAX_KEYS);
+    }
+
+    private boolean isValid(Row row) {
+        return !revocations.contains(row.id)
+                && (row.user.isEmpty() || users.get().generation(row.user) == row.generation);
+    }
+
+    /** A key that is valid by this peer's records. */
+    Optional<Row> find(String id) {
+        return ID.matcher(id).matches() ? keys.get(id).filter(this::isValid) : Optional.empty();
+    }
+
+    /** A key with its secret. One that has just been made at another peer is found too. */
+    Key require(String id) {
+        if (ID.matcher(id).matches() && !keys.contains(id) && !revocations.contains(id)) {
+            await(RecordQuorum::catchUp);
+        }
+        Row row = find(id).orElseThrow(() ->
+                new S3Exception(403, "InvalidAccessKeyId", "the access key does not exist, or has been revoked"));
+        return new Key(
+                row,
+                open(row)
+                        .orElseThrow(
+                                () -> new ClusterException(
+                                        ErrorCode.UNAVAILABLE,
+                                        "this peer lacks the sealing secret of the access key; try again, and see its problems")));
+    }
+
+    /** It needs no majority, so that a key can be revoked at whichever peers are left. */
+    void revoke(String id) {
+        if (!ID.matcher(id).matches() || !(keys.contains(id) || revocations.contains(id))) {
+            throw new ClusterException(
+                    ErrorCode.NOT_FOUND, "there is no access key " + id + "; \"access-keys ls\" lists them");
+        }
+        revocations.put(id, "");
+        keys.delete(id);
+    }
+
+    @Override
+    public String table() {
+        return TABLE;
+    }
+
+    @Override
+    public int reseal() {
+        int left = 0;
+        for (Row row : keys.scan("").take(Integer.MAX_VALUE)) {
+            Optional<String> secret = open(row);
+            secret.ifPresent(plain -> keys.put(
+                    row.id,
+                    new Row(
+                            row.id,
+                            row.user,
+                            row.generation,
+                            row.role,
+                            row.buckets,
+                            row.created,
+                            seal(row.id, plain))));
+            left += secret.isEmpty() ? 1 : 0;
+        }
+        return left;
+    }
+}

@@ -1,0 +1,154 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.pinion.buckets.api.Bucket;
+import org.pinion.buckets.api.BucketException;
+import org.pinion.buckets.api.Buckets;
+import org.pinion.buckets.api.CorsRule;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+
+/** Finds and creates buckets for callers. */
+record BucketCatalog(BucketsModule module) implements Buckets {
+    private static final Pattern NAME =
+            Pattern.compile("(?!.*(\\.\\.|\\.-|-\\.))(?!(\\d+\\.){3}\\d+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
+    private static final int MAX_BUCKETS_OF_USER = 1000;
+    private static final int MAX_ROWS = 100_000;
+    private static final int MIN_COPIES = 2;
+    private static final int MAX_COPIES = 3;
+
+    @Override
+    public List<Bucket> list(Caller caller) {
+        module.tables().catchUp();
+        return existing("").stream()
+                .map(BucketRow::bucket)
+                .filter(bucket -> mayUse(caller, bucket))
+                .sorted(Comparator.comparing(Bucket::name))
+                .toList();
+    }
+
+    private List<BucketRow> existing(String prefix) {
+        return module.tables()
+                .buckets()
+                .scan(prefix)
+                .filter(module.tables()::exists)
+                .take(MAX_ROWS);
+    }
+
+    private static boolean mayUse(Caller caller, Bucket bucket) {
+        return isListed(caller, bucket.name())
+                && caller.kind() != Caller.Kind.ANONYMOUS
+                && (caller.role().includes(Role.MANAGE) || bucket.user().equals(userOf(caller)));
+    }
+
+    private static boolean isListed(Caller caller, String name) {
+        String only = caller.attributes().get(ONLY);
+        return only == null || List.of(only.split(",", -1)).contains(name);
+    }
+
+    /** An operator's name is that of a password, and may equal a user's. */
+    static String userOf(Caller caller) {
+        return caller.kind() == Caller.Kind.USER ? caller.user() : "";
+    }
+
+    static void require(Caller caller, Role role, String act) {
+        if (caller.kind() == Caller.Kind.ANONYMOUS || !caller.role().includes(role)) {
+            throw new BucketException(
+                    BucketException.Reason.ACCESS_DENIED,
+                    act + " needs the role " + role.text() + ", and this credential has "
+                            + caller.role().text());
+        }
+    }
+
+    @Override
+    public Bucket create(Caller caller, String name) {
+        require(caller, Role.ADD, "creating a bucket");
+        if (!NAME.matcher(name).matches()) {
+            throw new BucketException(
+                    BucketException.Reason.INVALID_BUCKET_NAME,
+                    "\"" + name
+                            + "\" is not a bucket's name, which is a DNS name of 3 to 63 lower-case letters, digits, dots and dashes");
+        }
+        if (!isListed(caller, name)) {
+            throw denied(name);
+        }
+        BucketTables tables = module.tables();
+        tables.catchUp();
+        String user = userOf(caller);
+        BucketRow row = choose(caller, name).orElseGet(() -> add(user, name));
+        if (!row.bucket().user().equals(user)) {
+            throw new BucketException(
+                    BucketException.Reason.BUCKET_ALREADY_EXISTS,
+                    "another user has the bucket " + name + "; choose another name");
+        }
+        tables.replicate();
+        return row.bucket();
+    }
+
+    private BucketRow add(String user, String name) {
+        if (existing("").stream()
+                        .filter(row -> row.bucket().user().equals(user))
+                        .count()
+                >= MAX_BUCKETS_OF_USER) {
+            throw new BucketException(
+                    BucketException.Reason.TOO_MANY_BUCKETS,
+                    "a user may have " + MAX_BUCKETS_OF_USER + " buckets; delete one, or use prefixes");
+        }
+        int min = Math.min(MIN_COPIES, module.tables().quorum().get().voters());
+        BucketRow row = new BucketRow(
+                new Bucket(name, user, module.executors().clock().instant(), min, MAX_COPIES, List.of()), false);
+        module.tables().buckets().put(row.key(), row);
+        return row;
+    }
+
+    /** If two users have created a name at once, each keeps their own bucket, and the others get the older one. */
+    private Optional<BucketRow> choose(Caller caller, String name) {
+        return NAME.matcher(name).matches()
+                ? existing(name + "/").stream()
+                        .min(Comparator.<BucketRow, Boolean>comparing(
+                                        row -> !row.bucket().user().equals(userOf(caller)))
+                                .thenComparing(row -> row.bucket().created()))
+                : Optional.empty();
+    }
+
+    @Override
+    public BucketSession open(Caller caller, String name) {
+        if (!isListed(caller, name)) {
+            throw denied(name);
+        }
+        module.tables().catchUp();
+        BucketRow row = choose(caller, name)
+                .orElseThrow(
+                        () -> new BucketException(BucketException.Reason.NO_SUCH_BUCKET, "there is no bucket " + name));
+        if (!mayUse(caller, row.bucket())) {
+            throw denied(name);
+        }
+        return new BucketSession(module, caller, row);
+    }
+
+    private static BucketException denied(String name) {
+        return new BucketException(
+                BucketException.Reason.ACCESS_DENIED, "this credential may not use the bucket " + name);
+    }
+
+    @Override
+    public List<CorsRule> corsRules(String name) {
+        return choose(Caller.ANONYMOUS, name).map(row -> row.bucket().cors()).orElse(List.of());
+    }
+}

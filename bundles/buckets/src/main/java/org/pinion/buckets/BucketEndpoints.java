@@ -1,0 +1,152 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.pinion.buckets.api.Bucket;
+import org.pinion.buckets.api.ListQuery;
+import org.pinion.buckets.api.Page;
+import org.pinion.buckets.api.StoredObject;
+import org.pinion.ipld.dag.Utf8Order;
+import org.pinion.json.document.Documents;
+import org.pinion.json.model.buckets.BucketInfo;
+import org.pinion.json.model.buckets.BucketItem;
+import org.pinion.json.model.buckets.BucketSnapshot;
+import org.pinion.spi.endpoint.ApiSchema;
+import org.pinion.spi.endpoint.Declaration;
+import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCall;
+import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.flow.Cursor;
+
+/** The routes of the command {@code buckets} and of the console's view. */
+record BucketEndpoints(BucketCatalog catalog) {
+    private static final String TAG = "Buckets";
+    private static final Parameter NAME =
+            Parameter.path("name", ApiSchema.STRING.with("format", "bucket"), "The bucket's name");
+
+    static List<Declaration<BucketEndpoints>> declarations() {
+        return List.of(
+                Endpoint.get("BucketList", "/buckets", "Lists the buckets")
+                        .tag(TAG)
+                        .permission(Permission.READ)
+                        .callerScoped()
+                        .response(Documents.lines(BucketInfo.class))
+                        .command(EndpointCommand.of("buckets ls")
+                                .example("{}", "lists your buckets, or all for a manager")
+                                .column("NAME", "name")
+                                .column("USER", "user")
+                                .column("MIN", "min_copies")
+                                .column("MAX", "max_copies")
+                                .column("CREATED", "created"))
+                        .jsonOf((self, call) -> Cursor.of(
+                                        self.catalog.list(call.exchange().caller()))
+                                .map(BucketEndpoints::describe)),
+                listingObjects(),
+                settingCopies(),
+                Endpoint.post(
+                                "BucketSnapshot",
+                                "/buckets/{name}/snapshot",
+                                "Pins a folder of all objects, and returns its CID")
+                        .tag(TAG)
+                        .permission(Permission.WRITE)
+                        .parameters(
+                                NAME,
+                                Parameter.query(
+                                        "skip-invalid", ApiSchema.BOOLEAN, "Leave out the keys that cannot be paths"))
+                        .response(Documents.json(BucketSnapshot.class))
+                        .command(EndpointCommand.of("buckets snapshot", "name")
+                                .describedAs(
+                                        "The bucket keeps its latest snapshot. Pin or publish the CID to keep it longer.")
+                                .example("{} site", "prints the CID of the bucket site, which publish takes")
+                                .shownAs("{cid}"))
+                        .jsonOf(BucketEndpoints::snapshot));
+    }
+
+    private static Declaration<BucketEndpoints> listingObjects() {
+        return Endpoint.get(
+                        "BucketObjects", "/buckets/{name}/objects", "Lists up to 1,000 objects and folders of a bucket")
+                .tag(TAG)
+                .permission(Permission.READ)
+                .callerScoped()
+                .longList()
+                .parameters(
+                        NAME,
+                        Parameter.query("prefix", ApiSchema.STRING, "The folder, with a slash at its end"),
+                        Parameter.query("after", ApiSchema.STRING, "The last key of the previous page"))
+                .response(Documents.lines(BucketItem.class))
+                .command(EndpointCommand.of("buckets show", "name")
+                        .example("{} --prefix photos/ family", "lists a folder of the bucket family, with the CIDs")
+                        .column("KEY", "key")
+                        .column("SIZE", "bytes")
+                        .column("UPDATED", "updated")
+                        .column("CID", "cid"))
+                .jsonOf(BucketEndpoints::objects);
+    }
+
+    private static Declaration<BucketEndpoints> settingCopies() {
+        ApiSchema copies = ApiSchema.INTEGER.with("minimum", 1).with("maximum", 100);
+        return Endpoint.post("BucketSet", "/buckets/{name}", "Sets how many copies the objects of a bucket have")
+                .tag(TAG)
+                .permission(Permission.WRITE)
+                .parameters(
+                        NAME,
+                        Parameter.query("min-copies", copies, "The copies that a write waits for")
+                                .asRequired(),
+                        Parameter.query("max-copies", copies, "The copies that the cluster aims for")
+                                .asRequired())
+                .response(Documents.json(BucketInfo.class))
+                .command(
+                        EndpointCommand.of("buckets set", "name")
+                                .example(
+                                        "{} --min-copies 3 --max-copies 3 backups",
+                                        "makes each write wait for three copies")
+                                .shownAs(
+                                        "{name} keeps {min_copies} to {max_copies} copies; its objects follow in the background"))
+                .jsonOf((self, call) -> describe(
+                        self.open(call).setCopies((int) call.integer("min-copies"), (int) call.integer("max-copies"))));
+    }
+
+    private static BucketInfo describe(Bucket bucket) {
+        return new BucketInfo(bucket.name(), bucket.user(), bucket.created(), bucket.minCopies(), bucket.maxCopies());
+    }
+
+    private BucketSession open(EndpointCall call) {
+        return catalog.open(call.exchange().caller(), call.text("name"));
+    }
+
+    private Cursor<BucketItem> objects(EndpointCall call) {
+        Page<StoredObject> page =
+                open(call).list(new ListQuery(call.text("prefix"), "/", call.text("after"), ListQuery.MAX_KEYS));
+        return Cursor.of(Stream.concat(
+                        page.commonPrefixes().stream().map(folder -> new BucketItem(folder, null, null, null)),
+                        page.items().stream()
+                                .map(one -> new BucketItem(
+                                        one.key(),
+                                        one.content().cid(),
+                                        one.content().size(),
+                                        one.modified())))
+                .sorted(Comparator.comparing(BucketItem::key, Utf8Order.INSTANCE))
+                .toList());
+    }
+
+    private BucketSnapshot snapshot(EndpointCall call) {
+        DagAssembly.Folder folder = open(call).snapshot(call.flag("skip-invalid"));
+        return new BucketSnapshot(folder.root().cid(), folder.objects(), folder.skipped());
+    }
+}

@@ -1,0 +1,55 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import org.pinion.buckets.api.Bucket;
+import org.pinion.ipld.multiformats.Multihash;
+
+/**
+ * The record of a bucket. It is never removed, because an object may be written while its bucket is being deleted.
+ *
+ * @param deleted the bucket nevertheless exists while it has objects
+ */
+record BucketRow(Bucket bucket, boolean deleted) {
+    private static final int ID_BYTES = 8;
+
+    String key() {
+        return bucket.name() + "/" + id();
+    }
+
+    /** Concurrent creations by one user agree on it, and those of two users keep their objects apart. */
+    String id() {
+        byte[] hash = Multihash.sha256((bucket.name() + "/" + bucket.user()).getBytes(StandardCharsets.UTF_8))
+                .digest();
+        return HexFormat.of().formatHex(hash, 0, ID_BYTES);
+    }
+
+    String objects() {
+        return "o" + id();
+    }
+
+    String uploads() {
+        return "u" + id();
+    }
+
+    String snapshots() {
+        return "s" + id();
+    }
+
+    static String partsOf(String uploadId) {
+        return "p" + uploadId;
+    }
+}

@@ -1,0 +1,376 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.pinion.buckets.api.Bucket;
+import org.pinion.buckets.api.BucketException;
+import org.pinion.buckets.api.CorsRule;
+import org.pinion.buckets.api.ListQuery;
+import org.pinion.buckets.api.ObjectContent;
+import org.pinion.buckets.api.OpenBucket;
+import org.pinion.buckets.api.Page;
+import org.pinion.buckets.api.Precondition;
+import org.pinion.buckets.api.StoredObject;
+import org.pinion.buckets.api.Upload;
+import org.pinion.common.Waits;
+import org.pinion.ipld.dag.DagRoot;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.document.Documents;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.access.ByteQuotas;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.QuotaExceededException;
+import org.pinion.spi.access.Role;
+
+/** Checks what one caller may do in one bucket, and does it. */
+final class BucketSession implements OpenBucket {
+    private static final int MAX_COPIES = 100;
+    private static final int MAX_PARTS = 10_000;
+    private static final int MAX_CORS_BYTES = 48 << 10;
+    private static final String SNAPSHOT_KEY = "snapshot";
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** It separates an upload's key from its ID, and sorts before every other character. */
+    private static final char ID_SEPARATOR = 1;
+
+    private final BucketsModule module;
+    private final BucketTables tables;
+    private final EntryWriter writer;
+    private final Caller caller;
+    private final BucketRow row;
+    private Runnable heartbeat = () -> {};
+
+    BucketSession(BucketsModule module, Caller caller, BucketRow row) {
+        this.module = module;
+        this.caller = caller;
+        this.row = row;
+        tables = module.tables();
+        writer = module.writer();
+    }
+
+    @Override
+    public Bucket bucket() {
+        return row.bucket();
+    }
+
+    @Override
+    public Bucket setCopies(int min, int max) {
+        if (min < 1 || max < min || max > MAX_COPIES) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "the copies are " + min + " to " + max + "; both must be from 1 to " + MAX_COPIES
+                            + ", the minimum first");
+        }
+        return save(min, max, bucket().cors());
+    }
+
+    @Override
+    public void setCors(List<CorsRule> rules) {
+        if (rules.stream().mapToLong(rule -> Documents.toJson(rule).length).sum() > MAX_CORS_BYTES) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, "the CORS rules have more than " + MAX_CORS_BYTES + " bytes");
+        }
+        save(bucket().minCopies(), bucket().maxCopies(), rules);
+    }
+
+    private Bucket save(int min, int max, List<CorsRule> cors) {
+        BucketCatalog.require(caller, Role.OWN, "changing a bucket");
+        Bucket changed = new Bucket(bucket().name(), bucket().user(), bucket().created(), min, max, cors);
+        tables.buckets().put(row.key(), new BucketRow(changed, false));
+        tables.replicate();
+        return changed;
+    }
+
+    @Override
+    public void delete() {
+        BucketCatalog.require(caller, Role.OWN, "deleting a bucket");
+        if (tables.hasEntries(row.objects())) {
+            throw new BucketException(
+                    BucketException.Reason.BUCKET_NOT_EMPTY,
+                    "the bucket " + bucket().name() + " has objects; delete them first");
+        }
+        module.listing().forEachPage(row.uploads(), uploads -> uploads.forEach(upload -> endUpload(toUpload(upload))));
+        clear(row.snapshots());
+        tables.buckets().put(row.key(), new BucketRow(bucket(), true));
+        tables.replicate();
+    }
+
+    private void clear(String space) {
+        module.listing()
+                .forEachPage(
+                        space,
+                        entries ->
+                                writer.delete(entries.stream().map(Entry::slot).toList()));
+    }
+
+    @Override
+    public void whileWaiting(Runnable task) {
+        heartbeat = task;
+    }
+
+    @Override
+    public Optional<StoredObject> find(String key) {
+        return tables.current(KeyCodec.slot(row.objects(), KeyCodec.check(key))).map(Entry::object);
+    }
+
+    @Override
+    public Page<StoredObject> list(ListQuery query) {
+        Page<Entry> page = module.listing().page(row.objects(), query, key -> key);
+        return new Page<>(page.items().stream().map(Entry::object).toList(), page.commonPrefixes(), page.next());
+    }
+
+    @Override
+    public void checkWrite(String key, Precondition condition) {
+        BucketCatalog.require(caller, Role.ADD, "writing an object");
+        if (!condition.equals(Precondition.NONE) && !tables.quorum().get().checksConditions()) {
+            throw new ClusterException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "a CRDT cluster of several members cannot check If-Match or If-None-Match for a write; use Raft for that");
+        }
+        checkReplacement(find(key), condition);
+    }
+
+    private void checkReplacement(Optional<StoredObject> current, Precondition condition) {
+        if (current.isEmpty()) {
+            if (!condition.ifMatch().isEmpty()) {
+                throw new BucketException(
+                        BucketException.Reason.NO_SUCH_KEY, "the key does not exist, which If-Match requires");
+            }
+            return;
+        }
+        String etag = current.get().content().etag();
+        if (!List.of("", "*", etag).contains(condition.ifMatch())
+                || List.of("*", etag).contains(condition.ifNoneMatch())) {
+            throw new BucketException(
+                    BucketException.Reason.PRECONDITION_FAILED, "the key exists with the ETag \"" + etag + "\"");
+        }
+        BucketCatalog.require(caller, Role.OWN, "overwriting an object");
+    }
+
+    @Override
+    public StoredObject put(String key, ObjectContent content, Precondition condition) {
+        return write(object(key, content, ""), content.holders(), true, condition);
+    }
+
+    @Override
+    public StoredObject copy(String key, ObjectContent content, Precondition condition) {
+        BucketCatalog.require(caller, Role.ADD, "writing an object");
+        String user = BucketCatalog.userOf(caller);
+        Optional<ByteQuotas.Allowance> quota =
+                user.isEmpty() ? Optional.empty() : module.guards().allowance(user);
+        quota.filter(one -> content.size() > one.allowedBytes() - one.usedBytes())
+                .ifPresent(one -> {
+                    throw new QuotaExceededException(
+                            "the copy has " + content.size() + " bytes, and " + user + " uses " + one.usedBytes()
+                                    + " of the allowed " + one.allowedBytes()
+                                    + "; delete something, or ask for a larger quota",
+                            "bytes",
+                            one.usedBytes(),
+                            one.allowedBytes());
+                });
+        return write(object(key, content, ""), List.of(), false, condition);
+    }
+
+    private StoredObject object(String key, ObjectContent content, String upload) {
+        return new StoredObject(
+                key,
+                new ObjectContent(
+                        content.cid(),
+                        content.size(),
+                        content.dagBytes(),
+                        content.etag(),
+                        content.attributes(),
+                        List.of()),
+                module.executors().clock().instant().truncatedTo(ChronoUnit.MILLIS),
+                BucketCatalog.userOf(caller),
+                upload);
+    }
+
+    private StoredObject write(StoredObject object, List<PeerId> holders, boolean isDelivered, Precondition condition) {
+        checkWrite(object.key(), condition);
+        if (module.guards().denylist().blocks(object.content().cid())) {
+            throw new BucketException(
+                    BucketException.Reason.ACCESS_DENIED, object.content().cid() + " is on the denylist");
+        }
+        writer.write(
+                writer.newEntry(row.objects(), row, "", object),
+                new EntryWriter.Terms(
+                        holders,
+                        isDelivered,
+                        current -> checkReplacement(current.map(Entry::object), condition),
+                        !condition.equals(Precondition.NONE),
+                        heartbeat));
+        return object;
+    }
+
+    @Override
+    public void remove(List<String> keys) {
+        BucketCatalog.require(caller, Role.OWN, "deleting an object");
+        writer.delete(keys.stream()
+                .distinct()
+                .map(key -> KeyCodec.slot(row.objects(), KeyCodec.check(key)))
+                .toList());
+    }
+
+    @Override
+    public Upload beginUpload(String key, Map<String, String> attributes) {
+        checkWrite(key, Precondition.NONE);
+        Pin sample = Pin.of(ObjectContent.EMPTY, module.owners().terms(row.key()));
+        List<PeerId> holders =
+                Waits.await(module.pinset().get().allocateBlocks(sample), TIMEOUT, "choosing the holders");
+        String id = EntryWriter.newId(module.executors());
+        // The record of an upload has no content, and is the only one that keeps its holders.
+        StoredObject object = new StoredObject(
+                key + ID_SEPARATOR + id,
+                new ObjectContent(ObjectContent.EMPTY, 0, 0, "", attributes, holders),
+                module.executors().clock().instant(),
+                BucketCatalog.userOf(caller),
+                id);
+        Entry entry = writer.newEntry(row.uploads(), row, "", object);
+        writer.write(entry, EntryWriter.Terms.PLAIN);
+        return toUpload(entry);
+    }
+
+    private static Upload toUpload(Entry entry) {
+        StoredObject object = entry.object();
+        return new Upload(
+                keyOfUpload(object.key()),
+                object.upload(),
+                object.modified(),
+                object.user(),
+                object.content().attributes(),
+                object.content().holders());
+    }
+
+    private static String keyOfUpload(String stored) {
+        return stored.substring(0, stored.lastIndexOf(ID_SEPARATOR));
+    }
+
+    private String uploadSlot(String key, String id) {
+        return KeyCodec.slot(row.uploads(), key + ID_SEPARATOR + id);
+    }
+
+    @Override
+    public Optional<Upload> findUpload(String key, String id) {
+        return id.matches("[0-9a-f]{1,64}")
+                ? tables.current(uploadSlot(KeyCodec.check(key), id)).map(BucketSession::toUpload)
+                : Optional.empty();
+    }
+
+    @Override
+    public Page<Upload> uploads(ListQuery query, String afterId) {
+        String after =
+                query.after().isEmpty() ? "" : query.after() + ID_SEPARATOR + (afterId.isEmpty() ? "~" : afterId);
+        Page<Entry> page = module.listing()
+                .page(
+                        row.uploads(),
+                        new ListQuery(query.prefix(), query.delimiter(), after, query.max()),
+                        BucketSession::keyOfUpload);
+        return new Page<>(
+                page.items().stream().map(BucketSession::toUpload).toList(),
+                page.commonPrefixes(),
+                page.next().map(last -> page.commonPrefixes().contains(last) ? last : keyOfUpload(last)));
+    }
+
+    @Override
+    public StoredObject putPart(Upload upload, int number, ObjectContent content) {
+        BucketCatalog.require(caller, Role.ADD, "writing a part");
+        if (number < 1 || number > MAX_PARTS) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST, "the part number is " + number + "; it must be from 1 to " + MAX_PARTS);
+        }
+        StoredObject part = object(partKey(number), content, upload.id());
+        writer.write(
+                writer.newEntry(BucketRow.partsOf(upload.id()), row, uploadSlot(upload.key(), upload.id()), part),
+                new EntryWriter.Terms(content.holders(), true, current -> requireUnfinished(upload), false, heartbeat));
+        return part;
+    }
+
+    private void requireUnfinished(Upload upload) {
+        if (findUpload(upload.key(), upload.id()).isEmpty()) {
+            throw new BucketException(
+                    BucketException.Reason.NO_SUCH_UPLOAD, "the upload " + upload.id() + " has ended");
+        }
+    }
+
+    private static String partKey(int number) {
+        return String.format(Locale.ROOT, "%05d", number);
+    }
+
+    @Override
+    public List<StoredObject> parts(Upload upload, int afterNumber, int max) {
+        ListQuery query = new ListQuery("", "", partKey(Math.min(afterNumber, MAX_PARTS)), max);
+        return module.listing().page(BucketRow.partsOf(upload.id()), query, key -> key).items().stream()
+                .map(Entry::object)
+                .toList();
+    }
+
+    @Override
+    public StoredObject complete(
+            Upload upload,
+            List<StoredObject> parts,
+            String etag,
+            Map<String, String> attributes,
+            Precondition condition) {
+        checkWrite(upload.key(), condition);
+        DagRoot root =
+                module.assembly().file(parts.stream().map(StoredObject::content).toList(), heartbeat);
+        ObjectContent content =
+                new ObjectContent(root.cid(), root.contentBytes(), root.cumulativeBytes(), etag, attributes, List.of());
+        List<PeerId> holders = parts.stream()
+                .findFirst()
+                .flatMap(part -> module.pinset().get().get(part.content().cid()))
+                .map(Pin::allocations)
+                .orElse(upload.holders());
+        StoredObject object = write(object(upload.key(), content, upload.id()), holders, false, condition);
+        endUpload(upload);
+        return object;
+    }
+
+    @Override
+    public void abort(Upload upload) {
+        boolean isOwn = upload.user().equals(BucketCatalog.userOf(caller));
+        BucketCatalog.require(caller, isOwn ? Role.ADD : Role.OWN, "aborting an upload");
+        endUpload(upload);
+    }
+
+    private void endUpload(Upload upload) {
+        writer.delete(List.of(uploadSlot(upload.key(), upload.id())));
+        clear(BucketRow.partsOf(upload.id()));
+    }
+
+    /** Pins a folder of all objects in place of the bucket's last snapshot. */
+    DagAssembly.Folder snapshot(boolean skipsUnfit) {
+        BucketCatalog.require(caller, Role.MANAGE, "making a snapshot");
+        DagAssembly.Folder folder = module.assembly()
+                .folder(
+                        objects -> module.listing()
+                                .forEachPage(row.objects(), page -> page.forEach(one -> objects.accept(one.object()))),
+                        skipsUnfit);
+        DagRoot root = folder.root();
+        ObjectContent content = new ObjectContent(root.cid(), 0, root.cumulativeBytes(), "", Map.of(), List.of());
+        writer.write(
+                writer.newEntry(row.snapshots(), row, "", object(SNAPSHOT_KEY, content, "")),
+                new EntryWriter.Terms(List.of(), false, current -> {}, false, heartbeat));
+        return folder;
+    }
+}

@@ -1,0 +1,53 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.owner.OwnerSource;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.guard.Guards;
+
+/** The parts of this bundle. Thread-safe. */
+record BucketsModule(
+        BucketTables tables,
+        KeyListing listing,
+        EntryWriter writer,
+        ObjectOwners owners,
+        DagAssembly assembly,
+        Guards guards,
+        Part<Pinset> pinset,
+        Executors executors) {
+    static BucketsModule start(Parts parts, Executors executors) {
+        BucketTables tables = BucketTables.open(parts);
+        KeyListing listing = new KeyListing(tables);
+        ObjectOwners owners = new ObjectOwners(tables, parts, executors);
+        BucketUsage usage = new BucketUsage(tables, executors);
+        EntryWriter writer = new EntryWriter(tables, owners, usage, parts, executors);
+        new BucketSweep(tables, writer, parts, executors).start();
+        parts.provide(OwnerSource.class, owners);
+        parts.provide(UsageSource.class, usage);
+        return new BucketsModule(
+                tables,
+                listing,
+                writer,
+                owners,
+                new DagAssembly(parts, executors),
+                new Guards(parts),
+                parts.of(Pinset.class),
+                executors);
+    }
+}

@@ -1,0 +1,42 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets.api;
+
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+import org.pinion.spi.access.Caller;
+
+/**
+ * The buckets of the cluster. A caller has the buckets of their user, or all with the role {@code manage}. The role {@code read} lists and
+ * reads, {@code add} also writes new keys, and {@code own} also overwrites and deletes.
+ *
+ * <p>Thread-safe. Methods block, and throw {@link BucketException}, or {@code UNAVAILABLE} without a majority of the members.
+ */
+@ProviderType
+public interface Buckets {
+    /** This {@linkplain Caller#attributes attribute} limits a caller to some buckets, whose names are separated by commas. */
+    String ONLY = "buckets";
+
+    /** The buckets of a caller, sorted by name. */
+    List<Bucket> list(Caller caller);
+
+    /** Creates a bucket with two to three copies, or one to three in a cluster of one member. If the user has it already, nothing changes. */
+    Bucket create(Caller caller, String name);
+
+    /** Opens a bucket for one request. Reads then see every write that was acknowledged before this call, at any peer. */
+    OpenBucket open(Caller caller, String name);
+
+    /** The CORS rules of a bucket as this peer has them, for anybody; none if it does not exist. */
+    List<CorsRule> corsRules(String name);
+}

@@ -1,0 +1,24 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets.api;
+
+import java.time.Instant;
+
+/**
+ * The current version of a key.
+ *
+ * @param user who has written it, and whose quota it counts against; empty for the operator
+ * @param upload the ID of the multipart upload that it comes from or belongs to; otherwise empty
+ */
+public record StoredObject(String key, ObjectContent content, Instant modified, String user, String upload) {}

@@ -1,0 +1,28 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets.api;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.pinion.ipld.multiformats.PeerId;
+
+/**
+ * An unfinished multipart upload.
+ *
+ * @param attributes as they were given at its start
+ * @param holders the peers to which all its parts should go
+ */
+public record Upload(
+        String key, String id, Instant started, String user, Map<String, String> attributes, List<PeerId> holders) {}

@@ -1,0 +1,26 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.json.model.buckets;
+
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.document.Document;
+import org.pinion.json.document.DocumentField;
+
+/** The folder with all objects of a bucket. */
+public record BucketSnapshot(
+        Cid cid,
+        long objects,
+
+        @DocumentField("The objects whose keys are no paths")
+        long skipped) implements Document {}

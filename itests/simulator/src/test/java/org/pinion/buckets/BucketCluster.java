@@ -1,0 +1,97 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.pinion.buckets.api.Buckets;
+import org.pinion.buckets.api.ObjectContent;
+import org.pinion.buckets.api.OpenBucket;
+import org.pinion.buckets.api.Precondition;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.itests.simulator.SimulatedCluster;
+import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.spi.Pin;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+
+/** Three simulated peers with buckets. An object's content is a number. */
+final class BucketCluster implements AutoCloseable {
+    static final Caller ADA = Caller.user("ada", Role.OWN, "key");
+    static final String BUCKET = "photos";
+
+    final SimulatedCluster cluster;
+
+    BucketCluster(SimulatedCluster.Mode mode, long seed) {
+        cluster = new SimulatedCluster(mode, seed);
+        cluster.section("maintenance.trash").put("retention", "24h");
+        cluster.start(3).peers.forEach(BucketCluster::startBundle);
+        cluster.settle();
+        buckets(0).create(ADA, BUCKET);
+    }
+
+    private static void startBundle(SimulatedPeer peer) {
+        var unused = new BucketsComponent(
+                peer.process().services.context(), peer.process().executors());
+    }
+
+    void restart(int peer) {
+        cluster.peer(peer).start();
+        startBundle(cluster.peer(peer));
+    }
+
+    Buckets buckets(int peer) {
+        return cluster.peer(peer).get(Buckets.class);
+    }
+
+    OpenBucket open(int peer) {
+        return buckets(peer).open(ADA, BUCKET);
+    }
+
+    static ObjectContent content(int number) {
+        Cid cid = Cid.v1(Cid.RAW, Multihash.sha256(Integer.toString(number).getBytes(StandardCharsets.UTF_8)));
+        return new ObjectContent(cid, 1000, 1000, Integer.toString(number), Map.of(), List.of());
+    }
+
+    static ObjectContent empty() {
+        return new ObjectContent(ObjectContent.EMPTY, 0, 0, "", Map.of(), List.of());
+    }
+
+    void put(int peer, String key, int number) {
+        open(peer).put(key, content(number), Precondition.NONE);
+    }
+
+    /** The number of a key's content, or 0. */
+    int read(int peer, String key) {
+        return open(peer)
+                .find(key)
+                .map(object -> Integer.parseInt(object.content().etag()))
+                .orElse(0);
+    }
+
+    List<Cid> pins() {
+        return cluster.peer(0).operator().list().stream().map(Pin::cid).toList();
+    }
+
+    BucketTables tables(int peer) {
+        return BucketTables.open(cluster.peer(peer).process().parts);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
