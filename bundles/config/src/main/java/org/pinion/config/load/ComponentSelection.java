@@ -137,9 +137,11 @@ public final class ComponentSelection {
                 active.put(old.pid(), same.label().equals(old.label()) ? same : old);
             }
         }
-        chosen.values().stream()
-                .filter(section -> !types.contains(section.type()))
-                .forEach(section -> active.put(section.pid(), section));
+        for (ActiveSection section : chosen.values()) {
+            if (!types.contains(section.type())) {
+                active.put(section.pid(), section);
+            }
+        }
         store = running.store;
         listeners = findListeners();
     }
@@ -422,13 +424,17 @@ public final class ComponentSelection {
     }
 
     private List<String> listenerProperties(String label) {
-        return loaded.schema()
-                .find(label)
-                .map(section -> section.keys().stream()
-                        .filter(SettingKey::listener)
-                        .map(SettingKey::property)
-                        .toList())
-                .orElse(LISTENING);
+        Section section = loaded.schema().find(label).orElse(null);
+        if (section == null) {
+            return LISTENING;
+        }
+        List<String> properties = new ArrayList<>();
+        for (SettingKey key : section.keys()) {
+            if (key.listener()) {
+                properties.add(key.property());
+            }
+        }
+        return properties;
     }
 
     private static void addListeners(List<Listener> listeners, String label, List<String> addresses) {

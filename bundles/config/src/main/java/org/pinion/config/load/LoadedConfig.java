@@ -271,7 +271,9 @@ public final class LoadedConfig {
     }
 
     private void readSections() {
-        json.forEach((type, value) -> {
+        for (Map.Entry<String, ?> entry : json.entrySet()) {
+            String type = entry.getKey();
+            Object value = entry.getValue();
             if (Schema.TYPES.contains(type)) {
                 if (value instanceof Map<?, ?> map) {
                     readType(type, map);
@@ -282,13 +284,15 @@ public final class LoadedConfig {
             } else if (!type.equals("source")) {
                 notes.add(origin + ": unknown key " + type + " has no effect");
             }
-        });
+        }
         if (!present.contains("cluster") && !faulty.contains("cluster")) {
             faults.add(origin + ": cluster: missing, must be an object"
                     + " (cluster section failed to validate: cluster.listen_multiaddress is undefined)");
         }
         for (Section section : schema.sections()) {
-            values.computeIfAbsent(section.label(), label -> withHostName(section, section.defaults()));
+            if (!values.containsKey(section.label())) {
+                values.put(section.label(), withHostName(section, section.defaults()));
+            }
         }
         if (!present.contains("allocator.balanced")) {
             values("allocator.balanced").set("allocate_by", List.of("freespace")); // as before that section existed
@@ -300,25 +304,29 @@ public final class LoadedConfig {
             read(Schema.CLUSTER, map);
             return;
         }
-        map.forEach((key, value) -> {
-            String label = type + "." + key;
-            if (value == null) {
-                return;
-            }
-            if (!(value instanceof Map<?, ?> component)) {
-                faulty.add(type);
-                faults.add(origin + ": " + label + " is " + JsonTree.typeOf(value) + ", must be an object");
-                return;
-            }
-            schema.find(label).ifPresentOrElse(section -> read(section, component), () -> {
-                if (SectionNames.OBSOLETE.contains(label)) {
-                    notes.add(origin + ": component " + label + " of an earlier version has no effect");
-                } else {
-                    present.add(label);
-                    unknown.put(label, component);
-                }
-            });
-        });
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            readComponent(type, type + "." + entry.getKey(), entry.getValue());
+        }
+    }
+
+    private void readComponent(String type, String label, @Nullable Object value) {
+        if (value == null) {
+            return;
+        }
+        if (!(value instanceof Map<?, ?> component)) {
+            faulty.add(type);
+            faults.add(origin + ": " + label + " is " + JsonTree.typeOf(value) + ", must be an object");
+            return;
+        }
+        Section section = schema.find(label).orElse(null);
+        if (section != null) {
+            read(section, component);
+        } else if (SectionNames.OBSOLETE.contains(label)) {
+            notes.add(origin + ": component " + label + " of an earlier version has no effect");
+        } else {
+            present.add(label);
+            unknown.put(label, component);
+        }
     }
 
     private void read(Section section, Map<?, ?> map) {
@@ -439,13 +447,16 @@ public final class LoadedConfig {
 
     /** Returns the mutable values of a section; they are empty and detached if it has no schema. */
     public SettingValues values(String label) {
-        return Objects.requireNonNullElseGet(values.get(label), SettingValues::new);
+        SettingValues known = values.get(label);
+        return known == null ? new SettingValues() : known;
     }
 
     /** Returns a copy of the values of every section that has a schema. */
     Map<String, SettingValues> allValues() {
         Map<String, SettingValues> copies = new LinkedHashMap<>();
-        values.forEach((label, section) -> copies.put(label, section.copy()));
+        for (Map.Entry<String, SettingValues> entry : values.entrySet()) {
+            copies.put(entry.getKey(), entry.getValue().copy());
+        }
         return copies;
     }
 
