@@ -114,7 +114,7 @@ class RuleEngineTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(10)
     @Tag("slow")
     void aMillionPinsAreJudgedInSeconds() {
         List<Pin> pins = List.of(pin(1, "require disk=ssd; spread region"), pin(2, "exclude disk=ssd"));
