@@ -16,6 +16,9 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,11 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
+import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WrapsElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -40,6 +46,8 @@ import org.pinion.itests.testkit.Await;
 /** A real Chromium without a window, with files of its own, and the console of a peer in it. */
 final class Browser implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    private static final int MAX_LOOKUPS = 20;
 
     private final ChromeDriver driver;
     private final Path downloads;
@@ -137,8 +145,29 @@ final class Browser implements AutoCloseable {
         return awaitShown(name + " can be used", By.xpath(path));
     }
 
-    /** Keeps what the wait found, because the page may render again during a second lookup. */
+    /** Views replace their elements whenever data arrives, so the element is looked up again if it is gone when it is used. */
     private WebElement awaitShown(String what, By by) {
+        AtomicReference<WebElement> current = new AtomicReference<>(locate(what, by));
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getDeclaringClass() == WrapsElement.class) {
+                return current.get();
+            }
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return method.invoke(current.get(), arguments);
+                } catch (InvocationTargetException e) {
+                    if (!(e.getCause() instanceof StaleElementReferenceException) || attempt == MAX_LOOKUPS) {
+                        throw e.getCause();
+                    }
+                    current.set(locate(what, by));
+                }
+            }
+        };
+        return (WebElement) Proxy.newProxyInstance(
+                Browser.class.getClassLoader(), new Class<?>[] {WebElement.class, WrapsElement.class}, handler);
+    }
+
+    private WebElement locate(String what, By by) {
         List<WebElement> found = new ArrayList<>();
         await(what, () -> found.addAll(shown(by)) ? "" : "not there");
         return found.get(0);
