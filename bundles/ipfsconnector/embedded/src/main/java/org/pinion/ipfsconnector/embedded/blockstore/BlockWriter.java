@@ -27,6 +27,7 @@ import org.pinion.spi.ipfsconnector.BlocksMadeHere;
 public final class BlockWriter {
     private static final int GROUP_BYTES = 1 << 20;
     private static final int GROUP_BLOCKS = 256;
+    private static final int LARGE_BLOCK_BYTES = 64 << 10;
 
     private static final long MIN_CHECKPOINT_BYTES = 64 << 20;
 
@@ -95,7 +96,7 @@ public final class BlockWriter {
         } finally {
             store.pendingPins().streamEnded(begun, complete);
             held.close();
-            if (!complete && total >= Blockstore.BULK_BYTES) {
+            if (!complete && total >= GROUP_BYTES) {
                 store.syncUnlogged();
             }
         }
@@ -112,7 +113,10 @@ public final class BlockWriter {
     }
 
     private static void put(List<Block> group, Blockstore store, HeldBlocks held, long total) {
-        if (total < Blockstore.BULK_BYTES) {
+        // Large blocks are appended to a segment, which costs one more fsync and saves writing them three times.
+        long bytes = group.stream().mapToLong(block -> block.data().length).sum();
+        boolean isLarge = bytes >= GROUP_BYTES && bytes / group.size() >= LARGE_BLOCK_BYTES;
+        if (total < Blockstore.BULK_BYTES && !isLarge) {
             store.put(group, held);
         } else {
             store.putUnlogged(group, held);
