@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.pinion.buckets.api.Buckets;
@@ -59,6 +60,9 @@ public final class AccessKeys implements SealedValues {
     private final Part<RecordQuorum> quorum;
     private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
+
+    /** Only spares each request the decryption; whether a key is valid is always read from the records. */
+    private final Map<Row, String> secrets = new ConcurrentHashMap<>();
 
     /**
      * The record of a key.
@@ -143,6 +147,18 @@ public final class AccessKeys implements SealedValues {
                 .map(secret -> new String(secret, StandardCharsets.UTF_8));
     }
 
+    private Optional<String> secretOf(Row row) {
+        Optional<String> secret = Optional.ofNullable(secrets.get(row));
+        if (secret.isEmpty()) {
+            if (secrets.size() >= MAX_KEYS) {
+                secrets.clear();
+            }
+            secret = open(row);
+            secret.ifPresent(plain -> secrets.put(row, plain));
+        }
+        return secret;
+    }
+
     List<Row> list() {
         return keys.scan("").filter(this::isValid).take(MAX_KEYS);
     }
@@ -159,14 +175,16 @@ public final class AccessKeys implements SealedValues {
 
     /** A key with its secret. One that has just been made at another peer is found too. */
     Key require(String id) {
-        if (ID.matcher(id).matches() && !keys.contains(id) && !revocations.contains(id)) {
+        Optional<Row> known = find(id);
+        if (known.isEmpty() && ID.matcher(id).matches() && !keys.contains(id) && !revocations.contains(id)) {
             await(RecordQuorum::catchUp);
         }
-        Row row = find(id).orElseThrow(() ->
-                new S3Exception(403, "InvalidAccessKeyId", "the access key does not exist, or has been revoked"));
+        Row row = known.or(() -> find(id))
+                .orElseThrow(() -> new S3Exception(
+                        403, "InvalidAccessKeyId", "the access key does not exist, or has been revoked"));
         return new Key(
                 row,
-                open(row)
+                secretOf(row)
                         .orElseThrow(
                                 () -> new ClusterException(
                                         ErrorCode.UNAVAILABLE,

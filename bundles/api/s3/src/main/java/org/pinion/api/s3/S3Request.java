@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pinion.spi.http.Exchange;
 
@@ -31,12 +32,15 @@ import org.pinion.spi.http.Exchange;
  */
 record S3Request(
         Exchange.Request http, String rawPath, List<Map.Entry<String, String>> query, String bucket, String key) {
+    private static final Pattern PORT = Pattern.compile(":\\d*$");
+
     /** {@code domains} are the host names whose subdomains name buckets. */
     static S3Request of(Exchange.Request http, List<String> domains) {
         String[] target = http.rawTarget().split("\\?", 2);
         List<Map.Entry<String, String>> query = parseQuery(target.length == 1 ? "" : target[1]);
         String path = target[0].startsWith("/") ? target[0].substring(1) : target[0];
-        String host = http.header("host").orElse("").toLowerCase(Locale.ROOT).replaceFirst(":\\d*$", "");
+        String host = PORT.matcher(http.header("host").orElse("").toLowerCase(Locale.ROOT))
+                .replaceFirst("");
         Optional<String> hosted = domains.stream()
                 .filter(domain -> !domains.contains(host) && host.endsWith("." + domain))
                 .max(Comparator.comparingInt(String::length))
