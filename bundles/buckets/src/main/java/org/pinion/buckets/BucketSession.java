@@ -54,7 +54,7 @@ final class BucketSession implements OpenBucket {
 
     private final BucketsModule module;
     private final BucketTables tables;
-    private final EntryWriter writer;
+    private final VersionWriter writer;
     private final Caller caller;
     private final BucketRow row;
     private Runnable heartbeat = () -> {};
@@ -118,8 +118,8 @@ final class BucketSession implements OpenBucket {
         module.listing()
                 .forEachPage(
                         space,
-                        entries ->
-                                writer.delete(entries.stream().map(Entry::slot).toList()));
+                        entries -> writer.delete(
+                                entries.stream().map(ObjectVersion::slot).toList()));
     }
 
     @Override
@@ -129,13 +129,14 @@ final class BucketSession implements OpenBucket {
 
     @Override
     public Optional<StoredObject> find(String key) {
-        return tables.current(KeyCodec.slot(row.objects(), KeyCodec.check(key))).map(Entry::object);
+        return tables.current(KeyCodec.slot(row.objects(), KeyCodec.check(key))).map(ObjectVersion::object);
     }
 
     @Override
     public Page<StoredObject> list(ListQuery query) {
-        Page<Entry> page = module.listing().page(row.objects(), query, key -> key);
-        return new Page<>(page.items().stream().map(Entry::object).toList(), page.commonPrefixes(), page.next());
+        Page<ObjectVersion> page = module.listing().page(row.objects(), query, key -> key);
+        return new Page<>(
+                page.items().stream().map(ObjectVersion::object).toList(), page.commonPrefixes(), page.next());
     }
 
     @Override
@@ -212,11 +213,11 @@ final class BucketSession implements OpenBucket {
                     BucketException.Reason.ACCESS_DENIED, object.content().cid() + " is on the denylist");
         }
         writer.write(
-                writer.newEntry(row.objects(), row, "", object),
-                new EntryWriter.Terms(
+                writer.newVersion(row.objects(), row, "", object),
+                new VersionWriter.Terms(
                         holders,
                         isDelivered,
-                        current -> checkReplacement(current.map(Entry::object), condition),
+                        current -> checkReplacement(current.map(ObjectVersion::object), condition),
                         !condition.equals(Precondition.NONE),
                         heartbeat));
         return object;
@@ -237,7 +238,7 @@ final class BucketSession implements OpenBucket {
         Pin sample = Pin.of(ObjectContent.EMPTY, module.owners().terms(row.key()));
         List<PeerId> holders =
                 Waits.await(module.pinset().get().allocateBlocks(sample), TIMEOUT, "choosing the holders");
-        String id = EntryWriter.newId(module.executors());
+        String id = VersionWriter.newId(module.executors());
         // The record of an upload has no content, and is the only one that keeps its holders.
         StoredObject object = new StoredObject(
                 key + ID_SEPARATOR + id,
@@ -245,12 +246,12 @@ final class BucketSession implements OpenBucket {
                 module.executors().clock().instant(),
                 BucketCatalog.userOf(caller),
                 id);
-        Entry entry = writer.newEntry(row.uploads(), row, "", object);
-        writer.write(entry, EntryWriter.Terms.PLAIN);
+        ObjectVersion entry = writer.newVersion(row.uploads(), row, "", object);
+        writer.write(entry, VersionWriter.Terms.PLAIN);
         return toUpload(entry);
     }
 
-    private static Upload toUpload(Entry entry) {
+    private static Upload toUpload(ObjectVersion entry) {
         StoredObject object = entry.object();
         return new Upload(
                 keyOfUpload(object.key()),
@@ -280,7 +281,7 @@ final class BucketSession implements OpenBucket {
     public Page<Upload> uploads(ListQuery query, String afterId) {
         String after =
                 query.after().isEmpty() ? "" : query.after() + ID_SEPARATOR + (afterId.isEmpty() ? "~" : afterId);
-        Page<Entry> page = module.listing()
+        Page<ObjectVersion> page = module.listing()
                 .page(
                         row.uploads(),
                         new ListQuery(query.prefix(), query.delimiter(), after, query.max()),
@@ -300,8 +301,9 @@ final class BucketSession implements OpenBucket {
         }
         StoredObject part = object(partKey(number), content, upload.id());
         writer.write(
-                writer.newEntry(BucketRow.partsOf(upload.id()), row, uploadSlot(upload.key(), upload.id()), part),
-                new EntryWriter.Terms(content.holders(), true, current -> requireUnfinished(upload), false, heartbeat));
+                writer.newVersion(BucketRow.partsOf(upload.id()), row, uploadSlot(upload.key(), upload.id()), part),
+                new VersionWriter.Terms(
+                        content.holders(), true, current -> requireUnfinished(upload), false, heartbeat));
         return part;
     }
 
@@ -320,7 +322,7 @@ final class BucketSession implements OpenBucket {
     public List<StoredObject> parts(Upload upload, int afterNumber, int max) {
         ListQuery query = new ListQuery("", "", partKey(Math.min(afterNumber, MAX_PARTS)), max);
         return module.listing().page(BucketRow.partsOf(upload.id()), query, key -> key).items().stream()
-                .map(Entry::object)
+                .map(ObjectVersion::object)
                 .toList();
     }
 
@@ -369,8 +371,8 @@ final class BucketSession implements OpenBucket {
         DagRoot root = folder.root();
         ObjectContent content = new ObjectContent(root.cid(), 0, root.cumulativeBytes(), "", Map.of(), List.of());
         writer.write(
-                writer.newEntry(row.snapshots(), row, "", object(SNAPSHOT_KEY, content, "")),
-                new EntryWriter.Terms(List.of(), false, current -> {}, false, heartbeat));
+                writer.newVersion(row.snapshots(), row, "", object(SNAPSHOT_KEY, content, "")),
+                new VersionWriter.Terms(List.of(), false, current -> {}, false, heartbeat));
         return folder;
     }
 }

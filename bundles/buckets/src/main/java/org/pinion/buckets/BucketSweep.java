@@ -50,12 +50,12 @@ final class BucketSweep {
     private static final int MAX_SUSPECTS = 50_000;
 
     private final BucketTables tables;
-    private final EntryWriter writer;
+    private final VersionWriter writer;
     private final Executors executors;
     private final Part<PinOwners> pins;
-    private final Scan<String, Map.Entry<String, Entry>> keys;
+    private final Scan<String, Map.Entry<String, ObjectVersion>> keys;
     private final Scan<String, Map.Entry<String, OwnerRow>> owners;
-    private final Scan<String, Map.Entry<String, EndRow>> ends;
+    private final Scan<String, Map.Entry<String, OwnerEndRow>> ends;
     private final KeyQueue<String> slots;
     private final KeyQueue<String> orphans;
     private final KeyQueue<String> prunable;
@@ -72,7 +72,7 @@ final class BucketSweep {
         ENDS
     }
 
-    BucketSweep(BucketTables tables, EntryWriter writer, Parts parts, Executors executors) {
+    BucketSweep(BucketTables tables, VersionWriter writer, Parts parts, Executors executors) {
         this.tables = tables;
         this.writer = writer;
         this.executors = executors;
@@ -161,7 +161,7 @@ final class BucketSweep {
         return scan.next();
     }
 
-    private void checkKey(Entry entry) {
+    private void checkKey(ObjectVersion entry) {
         String slot = entry.slot();
         if (slot.equals(previousSlot) || !tables.isLive(entry) || isAbandoned(entry)) {
             slots.add(slot, Duration.ZERO);
@@ -170,7 +170,7 @@ final class BucketSweep {
     }
 
     /** An upload that is too old, or a part whose upload has ended. */
-    private boolean isAbandoned(Entry entry) {
+    private boolean isAbandoned(ObjectVersion entry) {
         if (entry.isUpload()) {
             return isOlder(entry.object().modified(), UPLOAD_LIFETIME);
         }
@@ -185,7 +185,7 @@ final class BucketSweep {
 
     private Next settle(String slot) {
         tables.catchUp();
-        List<Entry> versions = tables.versions(slot);
+        List<ObjectVersion> versions = tables.versions(slot);
         boolean isAbandoned = versions.stream().anyMatch(this::isAbandoned);
         tables.replicate();
         BucketTables.await(writer.end(isAbandoned ? versions : writer.obsolete(versions)), "ending old versions");
@@ -221,13 +221,14 @@ final class BucketSweep {
         tables.catchUp();
         Optional<OwnerRow> orphan = tables.owners().get(ownerKey).filter(owner -> !hasVersion(owner));
         if (orphan.isPresent()) {
-            Entry restorable = tables.ends().get(ownerKey).map(EndRow::entry).orElse(null);
+            ObjectVersion restorable =
+                    tables.ends().get(ownerKey).map(OwnerEndRow::entry).orElse(null);
             BucketTables.await(writer.endOwner(ownerKey, restorable), "ending an owner");
         }
         return Next.IDLE;
     }
 
-    private void checkEnd(String ownerKey, EndRow end) {
+    private void checkEnd(String ownerKey, OwnerEndRow end) {
         if (review(ownerKey) && isOlder(end.ended(), END_LIFETIME)) {
             prunable.add(ownerKey, Duration.ZERO);
         }

@@ -33,9 +33,9 @@ import org.pinion.toolkit.table.TableRows;
  */
 record BucketTables(
         TableRows<BucketRow> buckets,
-        TableRows<Entry> keys,
+        TableRows<ObjectVersion> keys,
         TableRows<OwnerRow> owners,
-        TableRows<EndRow> ends,
+        TableRows<OwnerEndRow> ends,
         Part<RecordQuorum> quorum) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -45,9 +45,9 @@ record BucketTables(
     static BucketTables open(Parts parts) {
         return new BucketTables(
                 Table.of("buckets", RowCodec.json(BucketRow.class)).open(parts),
-                Table.of("bucket-keys", RowCodec.json(Entry.class)).open(parts),
+                Table.of("bucket-keys", RowCodec.json(ObjectVersion.class)).open(parts),
                 Table.of("bucket-owners", RowCodec.json(OwnerRow.class)).open(parts),
-                Table.of("bucket-ends", RowCodec.json(EndRow.class))
+                Table.of("bucket-ends", RowCodec.json(OwnerEndRow.class))
                         .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, true))
                         .open(parts),
                 parts.of(RecordQuorum.class));
@@ -66,16 +66,16 @@ record BucketTables(
     }
 
     /** All records of a key, the newest first, including those that have ended. */
-    List<Entry> versions(String slot) {
+    List<ObjectVersion> versions(String slot) {
         return keys.scan(slot).take(MAX_VERSIONS);
     }
 
     /** A restore or a returning peer can bring the record of a version whose pin has been released. */
-    boolean isLive(Entry entry) {
+    boolean isLive(ObjectVersion entry) {
         return !entry.hasPin() || !ends.contains(entry.ownerKey());
     }
 
-    Optional<Entry> current(String slot) {
+    Optional<ObjectVersion> current(String slot) {
         return keys.scan(slot).filter(this::isLive).take(1).stream().findFirst();
     }
 

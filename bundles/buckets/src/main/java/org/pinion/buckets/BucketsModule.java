@@ -25,7 +25,7 @@ import org.pinion.toolkit.guard.Guards;
 record BucketsModule(
         BucketTables tables,
         KeyListing listing,
-        EntryWriter writer,
+        VersionWriter writer,
         ObjectOwners owners,
         DagAssembly assembly,
         Guards guards,
@@ -36,7 +36,7 @@ record BucketsModule(
         KeyListing listing = new KeyListing(tables);
         ObjectOwners owners = new ObjectOwners(tables, parts, executors);
         BucketUsage usage = new BucketUsage(tables, executors);
-        EntryWriter writer = new EntryWriter(tables, owners, usage, parts, executors);
+        VersionWriter writer = new VersionWriter(tables, owners, usage, parts, executors);
         new BucketSweep(tables, writer, parts, executors).start();
         parts.provide(OwnerSource.class, owners);
         parts.provide(UsageSource.class, usage);

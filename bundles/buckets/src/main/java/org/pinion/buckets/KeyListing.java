@@ -34,15 +34,15 @@ record KeyListing(BucketTables tables) {
     private static final String LAST_CHARACTER = Character.toString(Character.MAX_CODE_POINT);
 
     /** {@code shownKey} returns the part of an entry's key in which a delimiter counts. */
-    Page<Entry> page(String space, ListQuery query, UnaryOperator<String> shownKey) {
+    Page<ObjectVersion> page(String space, ListQuery query, UnaryOperator<String> shownKey) {
         UnaryOperator<String> groupOf = key -> commonPrefix(shownKey.apply(key), query);
-        List<Entry> items = new ArrayList<>();
+        List<ObjectVersion> items = new ArrayList<>();
         List<String> groups = new ArrayList<>();
         String last = query.after();
         String position = last;
         while (query.max() > 0) {
             int wanted = query.max() - items.size() - groups.size() + 1;
-            Collection<Entry> batch = read(
+            Collection<ObjectVersion> batch = read(
                     space,
                     query.prefix(),
                     position,
@@ -51,7 +51,7 @@ record KeyListing(BucketTables tables) {
             if (batch.isEmpty()) {
                 break;
             }
-            for (Entry entry : batch) {
+            for (ObjectVersion entry : batch) {
                 String key = entry.object().key();
                 String group = groupOf.apply(key);
                 position = later(position, group.isEmpty() ? key : later(key, group + LAST_CHARACTER));
@@ -73,9 +73,9 @@ record KeyListing(BucketTables tables) {
     }
 
     /** Passes on all current versions of a space. It holds no cursor meanwhile, so {@code pages} may change them. */
-    void forEachPage(String space, Consumer<List<Entry>> pages) {
+    void forEachPage(String space, Consumer<List<ObjectVersion>> pages) {
         for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
-            Page<Entry> page = page(space, new ListQuery("", "", after.get(), ListQuery.MAX_KEYS), key -> key);
+            Page<ObjectVersion> page = page(space, new ListQuery("", "", after.get(), ListQuery.MAX_KEYS), key -> key);
             pages.accept(page.items());
             after = page.next();
         }
@@ -93,14 +93,15 @@ record KeyListing(BucketTables tables) {
     }
 
     /** The first keys behind a position, up to a limit, or up to one behind which the caller will seek. */
-    private Collection<Entry> read(String space, String prefix, String after, int limit, Predicate<String> endsBatch) {
-        NavigableMap<String, Entry> found = new TreeMap<>(Utf8Order.INSTANCE);
+    private Collection<ObjectVersion> read(
+            String space, String prefix, String after, int limit, Predicate<String> endsBatch) {
+        NavigableMap<String, ObjectVersion> found = new TreeMap<>(Utf8Order.INSTANCE);
         String previousKey = "";
         String lastHead = "";
         boolean isFull = false;
-        try (Cursor<Map.Entry<String, Entry>> rows =
+        try (Cursor<Map.Entry<String, ObjectVersion>> rows =
                 tables.keys().entries(KeyCodec.start(space, prefix), KeyCodec.start(space, after))) {
-            for (Map.Entry<String, Entry> row = rows.next(); row != null; row = rows.next()) {
+            for (Map.Entry<String, ObjectVersion> row = rows.next(); row != null; row = rows.next()) {
                 String key = row.getValue().object().key();
                 // Long keys with one head are stored in no order, so all of them have to be read.
                 if (isFull && !KeyCodec.start(space, key).equals(lastHead)) {

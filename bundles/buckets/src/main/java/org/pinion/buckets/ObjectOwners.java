@@ -105,7 +105,7 @@ final class ObjectOwners implements OwnerSource {
     }
 
     /** Writes the pin of a version whose owner's record is durable. */
-    void claim(Entry entry, List<PeerId> holders) {
+    void claim(ObjectVersion entry, List<PeerId> holders) {
         String prefix = bucketPrefix(entry.ownerKey());
         Pin content = Pin.of(entry.cid(), terms(entry.bucket())).withAllocations(holders);
         for (int attempt = 1; ; attempt++) {
@@ -141,24 +141,24 @@ final class ObjectOwners implements OwnerSource {
     public boolean restore(Cid cid, List<String> ids, @Nullable Instant now) {
         boolean all = true;
         for (String id : ids) {
-            Optional<EndRow> end = tables.ends().get(cid + "/" + id);
+            Optional<OwnerEndRow> end = tables.ends().get(cid + "/" + id);
             all &= end.isEmpty()
-                    || end.map(EndRow::entry).filter(this::bringBack).isPresent();
+                    || end.map(OwnerEndRow::entry).filter(this::bringBack).isPresent();
         }
         return all;
     }
 
     /** An object returns to its key unless another has taken it. */
-    private boolean bringBack(Entry ended) {
+    private boolean bringBack(ObjectVersion ended) {
         tables.catchUp();
-        Optional<Entry> current = tables.current(ended.slot());
+        Optional<ObjectVersion> current = tables.current(ended.slot());
         if (current.isPresent()) {
             return current.get().cid().equals(ended.cid());
         }
-        Entry again = new Entry(
+        ObjectVersion again = new ObjectVersion(
                         ended.space(),
                         executors.clock().millis(),
-                        EntryWriter.newId(executors),
+                        VersionWriter.newId(executors),
                         ended.bucket(),
                         "",
                         ended.object())

@@ -28,7 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
  * @param bucket the key of its bucket's record
  * @param parent for a part, the {@link #slot} of its upload; otherwise empty
  */
-record Entry(String space, long order, String id, String bucket, String parent, StoredObject object) {
+record ObjectVersion(String space, long order, String id, String bucket, String parent, StoredObject object) {
     /** The prefix that all versions of this key share in the table of keys. */
     String slot() {
         return KeyCodec.slot(space, object.key());
@@ -61,9 +61,9 @@ record Entry(String space, long order, String id, String bucket, String parent, 
     }
 
     /** This version, placed above another one whatever the clocks say. */
-    Entry above(@Nullable Entry newest) {
+    ObjectVersion above(@Nullable ObjectVersion newest) {
         return newest == null || newest.order < order
                 ? this
-                : new Entry(space, newest.order + 1, id, bucket, parent, object);
+                : new ObjectVersion(space, newest.order + 1, id, bucket, parent, object);
     }
 }

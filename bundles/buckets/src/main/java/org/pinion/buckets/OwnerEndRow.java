@@ -22,6 +22,6 @@ import org.pinion.json.document.DocumentField;
  *
  * @param entry what the trash can bring back; null for anything but an object that was written
  */
-record EndRow(
+record OwnerEndRow(
         Instant ended,
-        @DocumentField(optional = true) @Nullable Entry entry) {}
+        @DocumentField(optional = true) @Nullable ObjectVersion entry) {}

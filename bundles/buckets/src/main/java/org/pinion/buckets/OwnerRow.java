@@ -16,13 +16,13 @@ package org.pinion.buckets;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
- * Makes an {@link Entry} an owner of its pin. It is written before the entry.
+ * Makes an {@link ObjectVersion} an owner of its pin. It is written before the entry.
  *
- * @param key the entry's {@link Entry#ownerKey}
+ * @param key the entry's {@link ObjectVersion#ownerKey}
  * @param bytes what counts against the user's quota
  */
 record OwnerRow(String key, String slot, String bucket, String user, long bytes) {
-    static OwnerRow of(Entry entry) {
+    static OwnerRow of(ObjectVersion entry) {
         boolean counts = entry.isObject() || !entry.parent().isEmpty();
         return new OwnerRow(
                 entry.ownerKey(),

@@ -35,7 +35,7 @@ import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 
 /** Writes and ends versions, so that an acknowledged one always has its pin. Thread-safe; methods block. */
-final class EntryWriter {
+final class VersionWriter {
     /** Well below {@link BucketSweep#ORPHAN_AGE}, after which an owner without its version is ended. */
     private static final Duration MAX_WRITE_TIME = Duration.ofMinutes(30);
 
@@ -64,13 +64,13 @@ final class EntryWriter {
     record Terms(
             List<PeerId> holders,
             boolean isDelivered,
-            Consumer<Optional<Entry>> check,
+            Consumer<Optional<ObjectVersion>> check,
             boolean isConditional,
             Runnable heartbeat) {
         static final Terms PLAIN = new Terms(List.of(), true, current -> {}, false, () -> {});
     }
 
-    EntryWriter(BucketTables tables, ObjectOwners owners, BucketUsage usage, Parts parts, Executors executors) {
+    VersionWriter(BucketTables tables, ObjectOwners owners, BucketUsage usage, Parts parts, Executors executors) {
         this.tables = tables;
         this.owners = owners;
         this.usage = usage;
@@ -84,18 +84,18 @@ final class EntryWriter {
     }
 
     /** A version that is not written yet. */
-    Entry newEntry(String space, BucketRow bucket, String parent, StoredObject object) {
+    ObjectVersion newVersion(String space, BucketRow bucket, String parent, StoredObject object) {
         int bytes = Documents.toJson(object.content()).length;
         if (bytes > MAX_ATTRIBUTE_BYTES) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     "the metadata has " + bytes + " bytes, and the limit is " + MAX_ATTRIBUTE_BYTES);
         }
-        return new Entry(space, executors.clock().millis(), newId(executors), bucket.key(), parent, object);
+        return new ObjectVersion(space, executors.clock().millis(), newId(executors), bucket.key(), parent, object);
     }
 
     /** Pins a version, waits for its copies, makes it the current one at a majority, and ends those that it replaces. */
-    void write(Entry entry, Terms terms) {
+    void write(ObjectVersion entry, Terms terms) {
         if (entry.hasPin()) {
             try {
                 pin(entry, terms);
@@ -105,13 +105,13 @@ final class EntryWriter {
             }
         }
         commit(entry, terms);
-        List<Entry> versions = tables.versions(entry.slot());
+        List<ObjectVersion> versions = tables.versions(entry.slot());
         tables.replicate();
         // The write has succeeded whatever becomes of this; the sweep ends what is left.
         var unused = end(obsolete(versions));
     }
 
-    private void pin(Entry entry, Terms terms) {
+    private void pin(ObjectVersion entry, Terms terms) {
         long began = executors.nanoTime();
         OwnerRow owner = OwnerRow.of(entry);
         tables.owners().put(owner.key(), owner);
@@ -135,26 +135,26 @@ final class EntryWriter {
     }
 
     /** Ends the owner of a version that is certain not to be written. */
-    private void abandon(Entry entry) {
+    private void abandon(ObjectVersion entry) {
         if (entry.hasPin()) {
             var unused = endOwner(entry.ownerKey(), null);
         }
     }
 
     /** Where conditions are checked, every write has one: a slow plain write could otherwise land below a conditional one that has missed it. */
-    private void commit(Entry entry, Terms terms) {
+    private void commit(ObjectVersion entry, Terms terms) {
         boolean checksAtCommit = terms.isConditional()
                 || (entry.isObject() && tables.quorum().get().checksConditions());
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            List<Entry> versions = tables.versions(entry.slot());
+            List<ObjectVersion> versions = tables.versions(entry.slot());
             try {
                 terms.check().accept(versions.stream().filter(tables::isLive).findFirst());
             } catch (RuntimeException refused) {
                 abandon(entry);
                 throw refused;
             }
-            Entry newest = versions.isEmpty() ? null : versions.get(0);
-            Entry placed = entry.above(newest);
+            ObjectVersion newest = versions.isEmpty() ? null : versions.get(0);
+            ObjectVersion placed = entry.above(newest);
             if (!checksAtCommit) {
                 tables.keys().put(placed.rowKey(), placed);
                 return;
@@ -169,8 +169,8 @@ final class EntryWriter {
     }
 
     /** The versions of one key other than the current one. A majority must have that one before they are ended. */
-    List<Entry> obsolete(List<Entry> versions) {
-        List<Entry> others = new ArrayList<>(versions);
+    List<ObjectVersion> obsolete(List<ObjectVersion> versions) {
+        List<ObjectVersion> others = new ArrayList<>(versions);
         versions.stream().filter(tables::isLive).findFirst().ifPresent(others::remove);
         return others;
     }
@@ -179,7 +179,7 @@ final class EntryWriter {
     void delete(List<String> slots) {
         // A conditional write that got in between has seen the old version, so it precedes this deletion and goes too.
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            List<Entry> versions = slots.stream()
+            List<ObjectVersion> versions = slots.stream()
                     .flatMap(slot -> tables.versions(slot).stream())
                     .toList();
             if (versions.isEmpty()) {
@@ -192,10 +192,10 @@ final class EntryWriter {
     }
 
     /** Ends versions that are sorted as in their table. The oldest go first, so that none becomes current again. Never blocks. */
-    CompletionStage<Void> end(List<Entry> versions) {
+    CompletionStage<Void> end(List<ObjectVersion> versions) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = versions.size() - 1; i >= 0; i--) {
-            Entry entry = versions.get(i);
+            ObjectVersion entry = versions.get(i);
             writes.add(tables.keys()
                     .deleteAsync(entry.rowKey())
                     .thenCompose(deleted -> entry.hasPin()
@@ -207,9 +207,9 @@ final class EntryWriter {
     }
 
     /** Every peer has the pin reviewed when the end arrives. Never blocks. */
-    CompletionStage<Void> endOwner(String ownerKey, @Nullable Entry restorable) {
+    CompletionStage<Void> endOwner(String ownerKey, @Nullable ObjectVersion restorable) {
         return tables.ends()
-                .putAsync(ownerKey, new EndRow(executors.clock().instant(), restorable))
+                .putAsync(ownerKey, new OwnerEndRow(executors.clock().instant(), restorable))
                 .thenCompose(ended -> tables.owners().deleteAsync(ownerKey));
     }
 }
