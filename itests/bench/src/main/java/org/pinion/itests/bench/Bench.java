@@ -75,7 +75,9 @@ public final class Bench {
             "lookup",
             "crowd",
             "overload",
-            "lasting");
+            "lasting",
+            "s3",
+            "s3-keys");
     private static final int STARTS = 5;
     private static final int LISTINGS = 5;
     private static final int PINS = 200_000;
@@ -166,6 +168,8 @@ public final class Bench {
             case "overload" -> new OverloadBench(folder.resolve("overload"), table).run();
             case "lasting" -> new LastingLoadBench(folder.resolve("lasting"), table).run();
             case "announce" -> new AnnounceBench(folder.resolve("announce"), table).run();
+            case "s3" -> new S3Bench(folder.resolve("s3"), table).run();
+            case "s3-keys" -> new S3Bench(folder.resolve("s3-keys"), table).runManyKeys();
             case "daily" -> new DailyBench(folder.resolve("daily"), table).run();
             default -> throw new IllegalArgumentException("no part " + part + "; there are " + PARTS);
         }

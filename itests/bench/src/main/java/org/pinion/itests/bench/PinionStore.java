@@ -1,0 +1,92 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.bench;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.SharedClusters;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+
+/** Three peers of 768 MiB in a private cluster, with the feature {@code pinion-s3}. */
+final class PinionStore implements S3Store {
+    private final TestCluster cluster;
+    private final Map<String, String> variables = new HashMap<>();
+
+    PinionStore(Path folder) {
+        cluster = TestCluster.unhurried(
+                3, folder, json -> json.withObject("/cluster").put("private", true));
+        cluster.peers()
+                .forEach(peer -> peer.with("PINION_MEMORY", "768m")
+                        .with("CLUSTER_USERS_INITIALTOKEN", SharedClusters.ADMIN_TOKEN)
+                        .with("CLUSTER_TOKEN", SharedClusters.ADMIN_TOKEN));
+    }
+
+    void start() {
+        cluster.start();
+        for (TestPeer peer : cluster.peers()) {
+            peer.service("shell", "-c", "feature:install pinion-s3").expectSuccess();
+            Await.until(
+                    "the commands of S3",
+                    Duration.ofMinutes(1),
+                    () -> peer.ctl("access-keys", "ls").err(),
+                    peer::log);
+            peer.reconfigure(json -> json.withObject("/api/s3")
+                    .put("http_listen_multiaddress", Machine.LOOPBACK.apiAddress(TestPeer.freePort())));
+        }
+        cluster.awaitFreeSpace(cluster.peer(2), bytes -> bytes > 0);
+        cluster.peer(0)
+                .ctl("s3", "setup")
+                .expectSuccess()
+                .lines()
+                .filter(line -> line.startsWith("AWS_"))
+                .map(line -> line.split("=", 2))
+                .forEach(pair -> variables.put(pair[0], pair[1]));
+    }
+
+    private String variable(String name) {
+        return Objects.requireNonNull(variables.get(name), name);
+    }
+
+    @Override
+    public String name() {
+        return "Pinion";
+    }
+
+    @Override
+    public URI endpoint() {
+        return URI.create(variable("AWS_ENDPOINT_URL"));
+    }
+
+    @Override
+    public Map.Entry<String, String> key() {
+        return Map.entry(variable("AWS_ACCESS_KEY_ID"), variable("AWS_SECRET_ACCESS_KEY"));
+    }
+
+    @Override
+    public List<Long> pids() {
+        return cluster.peers().stream().map(TestPeer::pid).toList();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
