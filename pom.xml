@@ -179,7 +179,7 @@
     <archunit.version>1.5.1</archunit.version>
     <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.7</awssdk.version>
     <bnd.version>7.5.0</bnd.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>
@@ -193,7 +193,7 @@
     <jackson.version>2.23.1</jackson.version>
     <jackson.annotations.version>2.23</jackson.annotations.version>
     <jetty.version>12.1.16</jetty.version>
-    <jline.version>3.30.6</jline.version>
+    <jline.version>3.30.17</jline.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
@@ -207,6 +207,7 @@
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
     <paxexam.version>4.14.0</paxexam.version>
+    <paxlogging.version>2.3.5</paxlogging.version>
     <paxurl.version>2.7.0</paxurl.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -214,11 +215,11 @@
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <slf4j.version>2.0.17</slf4j.version>
     <spotbugs.version>4.10.5</spotbugs.version>
-    <sshd.version>2.19.0</sshd.version>
+    <sshd.version>2.20.1</sshd.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
   </properties>
 
@@ -329,7 +330,7 @@
       <dependency>
         <groupId>io.swagger.parser.v3</groupId>
         <artifactId>swagger-parser-v3</artifactId>
-        <version>2.1.35</version>
+        <version>2.1.49</version>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>

@@ -16,6 +16,12 @@
     <delete dir="${dist}/data" />
     <delete dir="${dist}/deploy" />
 
+    <!-- The Pax Logging of Karaf's own release has published vulnerabilities. -->
+    <delete includeemptydirs="true">
+      <fileset dir="${dist}/system/org/ops4j/pax/logging" includes="*/*/**" excludes="*/${paxlogging.version}/**" />
+    </delete>
+    <replaceregexp file="${dist}/etc/startup.properties" flags="g" match="/(pax-logging-[a-z0-9]+)/[0-9.]+/[^ ]+" replace="/\1/${paxlogging.version}/\1-${paxlogging.version}.jar" />
+
     <!-- No bundle of a peer needs these two, and each would read the table of contents of every jar and keep it in memory. -->
     <replaceregexp file="${dist}/etc/startup.properties" flags="g" match="((?:felix\.metatype|configurator)-[0-9.]+\.jar) = [0-9]+" replace="\1 = 191" />
     <!-- A peer that started before has its bundles: what only installs them can wait until the APIs answer. -->

@@ -96,6 +96,9 @@
               <installedBundles>
                 <bundle>mvn:org.apache.karaf.kar/org.apache.karaf.kar.core/${karaf.version}</bundle>
                 <bundle>mvn:org.ops4j.pax.url/pax-url-wrap/${paxurl.version}/jar/uber</bundle>
+                <!-- layout.xml puts these in the place of Karaf's older ones. -->
+                <bundle>mvn:org.ops4j.pax.logging/pax-logging-api/${paxlogging.version}</bundle>
+                <bundle>mvn:org.ops4j.pax.logging/pax-logging-log4j2/${paxlogging.version}</bundle>
               </installedBundles>
               <framework>framework</framework>
               <bootFeatures>

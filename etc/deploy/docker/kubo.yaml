@@ -14,7 +14,7 @@
 #   docker compose -f etc/deploy/docker/compose.yaml -f etc/deploy/docker/kubo.yaml up -d
 # They do without Kubo's profile "server", which blocks the private addresses at which they reach each other.
 x-kubo: &kubo
-  image: ipfs/kubo:v0.40.1
+  image: ipfs/kubo:v0.43.1
   restart: unless-stopped
 
 services:

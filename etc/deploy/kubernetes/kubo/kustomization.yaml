@@ -29,7 +29,7 @@ patches:
                   - name: IPFS_CLUSTER_IPFS
                     value: kubo
               - name: kubo
-                image: ipfs/kubo:v0.40.1
+                image: ipfs/kubo:v0.43.1
                 ports:
                   - name: ipfs
                     containerPort: 4001
