@@ -240,12 +240,14 @@ final class Delivery implements BlockSink, AutoCloseable {
         state = State.CHECKPOINT;
     }
 
-    /** Renews the leases, and repeats a block so that the streams do not time out while blocks are skipped. */
+    /** Renews the leases, and repeats a block so that the streams do not time out while blocks are skipped, or none arrive. */
     void keepAlive() {
         leases.renew(receivers());
         try {
             if ((state == State.CHECKPOINT || state == State.STREAMING) && !recent.isEmpty()) {
                 stream(recent.getLast(), Set.of());
+            } else if (state == State.REPLACEABLE && !recent.isEmpty()) {
+                sendToAll(recent.getLast());
             }
         } catch (InterruptedException e) {
             throw interrupted(e);

@@ -13,7 +13,9 @@
  */
 package org.pinion.adder;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -151,12 +153,24 @@ final class FileRoots extends EntryImporter implements Roots {
         if (uploaded != null) {
             return uploaded.read(entry.content());
         }
+        InputStream arriving = keepingAlive(entry.content());
         if (!params.progress()) {
-            return FileImporter.addFile(entry.content(), kept, options, session, hashes);
+            return FileImporter.addFile(arriving, kept, options, session, hashes);
         }
         ProgressInput content =
-                new ProgressInput(entry.content(), bytes -> output.added(new Added(path, null, bytes, 0, List.of())));
+                new ProgressInput(arriving, bytes -> output.added(new Added(path, null, bytes, 0, List.of())));
         return FileImporter.addFile(content, kept, options, session, hashes);
+    }
+
+    /** A client whose source is silent sends single bytes, which can take days to fill a block. */
+    private InputStream keepingAlive(InputStream content) {
+        return new FilterInputStream(content) {
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                session.keepAlive();
+                return in.read(target, offset, length);
+            }
+        };
     }
 
     @Override

@@ -44,6 +44,11 @@ abstract class ForwardingSession implements Session {
     }
 
     @Override
+    public void keepAlive() {
+        session.keepAlive();
+    }
+
+    @Override
     public List<PeerId> allocations() {
         return session.allocations();
     }

@@ -154,7 +154,7 @@ final class IncrementalDelivery implements BlockSink, AutoCloseable {
     }
 
     /** Streams time out while only known blocks come, and leases while only new ones do. */
-    private void keepAlive() {
+    void keepAlive() {
         long now = destinations.nanoTime();
         if (now - keptAliveNanos > KEEP_ALIVE_NANOS) {
             BlockLeaseProtocol.checkAddAge(now - beganNanos);

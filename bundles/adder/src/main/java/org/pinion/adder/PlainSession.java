@@ -57,6 +57,11 @@ final class PlainSession implements Session {
     }
 
     @Override
+    public void keepAlive() {
+        delivery.keepAlive();
+    }
+
+    @Override
     public List<PeerId> allocations() {
         return delivery.allocations();
     }

@@ -35,6 +35,9 @@ interface Session extends BlockSink, AutoCloseable {
     /** Counts a block that {@link #locate} has found, instead of {@link #put}. */
     default void reuse(Cid cid, int bytes) {}
 
+    /** Keeps the streams to the holders from timing out while bytes arrive that complete no block. */
+    default void keepAlive() {}
+
     /** Peers that get the blocks that come now; empty before the first one. */
     List<PeerId> allocations();
 

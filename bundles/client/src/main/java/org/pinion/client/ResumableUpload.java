@@ -274,6 +274,11 @@ final class ResumableUpload {
             advance(more).skipped(more);
         }
 
+        @Override
+        public void incomplete(Path file, String reason) {
+            advance(0).incomplete(file, reason);
+        }
+
         private UploadListener advance(long more) {
             if (isOver) {
                 throw new CancellationException("the attempt has failed");

@@ -22,8 +22,10 @@ import java.util.function.Predicate;
  * @param links which symbolic links are replaced by their targets
  * @param attributes whether entries carry their modes and modification times
  * @param pipes whether a pipe or device is read if it is named itself; within a folder it is always an error
+ * @param live whether the files may change meanwhile. An entry of a folder that cannot be read is then left out, and a file that changes is
+ *     read up to the size that it had when it was found. {@link UploadListener#incomplete} hears of both. Otherwise both fail the upload.
  */
-public record FileSelection(Predicate<String> names, Links links, boolean attributes, boolean pipes) {
+public record FileSelection(Predicate<String> names, Links links, boolean attributes, boolean pipes, boolean live) {
     /** Which symbolic links are followed. */
     public enum Links {
         /** All are stored as links. */
@@ -32,6 +34,11 @@ public record FileSelection(Predicate<String> names, Links links, boolean attrib
         NAMED,
         /** Also those within folders. */
         ALL
+    }
+
+    /** A selection of files that must not change. */
+    public FileSelection(Predicate<String> names, Links links, boolean attributes, boolean pipes) {
+        this(names, links, attributes, pipes, false);
     }
 
     /** A selection without attributes that follows no link. */

@@ -108,12 +108,15 @@ public final class FileTree implements AddSource, AutoCloseable {
         if (walk == null) {
             walk = walk();
         }
-        LocalFile file = walk.next();
-        if (file == null) {
-            return null;
+        UploadListener listener = options.listener();
+        for (LocalFile file = walk.next(listener); file != null; file = walk.next(listener)) {
+            InputStream content = walk.open(file, listener::sent, listener);
+            if (content != null) {
+                open = content;
+                return file.entry(content);
+            }
         }
-        open = file.open(options.listener()::sent);
-        return file.entry(open);
+        return null;
     }
 
     @Override

@@ -15,6 +15,7 @@ package org.pinion.client.add;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.unixfs.DirectoryTree;
@@ -92,25 +94,61 @@ public final class FileWalk implements Closeable {
     /**
      * The next entry, or null at the end.
      *
-     * @throws IOException if the entry cannot be added; the walk can go on with the one after it
+     * @throws IOException if the entry cannot be added; the walk can go on with the one after it. A walk of live folders does so by
+     *     itself, unless the entry was named.
      */
     public @Nullable LocalFile next() throws IOException {
-        Step step = left.pollFirst();
-        for (; step instanceof Listing rest; step = left.pollFirst()) {
-            readPart(rest);
+        return next(UploadListener.NONE);
+    }
+
+    /** As {@link #next()}; the listener hears of the entries of live folders that are passed over. */
+    public @Nullable LocalFile next(UploadListener listener) throws IOException {
+        while (true) {
+            Step step = left.pollFirst();
+            // A listing that was closed looks like one that has ended.
+            if (closed) {
+                throw new IOException("the walk of the files is closed");
+            }
+            if (step instanceof Item item) {
+                try {
+                    return examine(item.file, item.parent);
+                } catch (IOException e) {
+                    passOver(item.file, item.parent == null, explained(item.file, e), listener);
+                }
+            } else if (step instanceof Listing rest) {
+                readPart(rest);
+            } else {
+                return null;
+            }
         }
-        // A listing that was closed looks like one that has ended.
-        if (closed) {
-            throw new IOException("the walk of the files is closed");
+    }
+
+    private void passOver(Path file, boolean isNamed, IOException failure, UploadListener listener) throws IOException {
+        if (isNamed || !selection.live()) {
+            throw failure;
         }
-        if (!(step instanceof Item item)) {
+        listener.incomplete(file, "left out: " + failure.getMessage());
+    }
+
+    /**
+     * Opens the content of an entry of this walk, as {@link LocalFile#open} does unless the folders are live.
+     *
+     * @return null if the entry is passed over, which the listener hears of
+     */
+    public @Nullable InputStream open(LocalFile file, LongConsumer onRead, UploadListener listener) throws IOException {
+        try {
+            return selection.live() && file.stat().isRegularFile()
+                    ? new LiveFileInput(file, onRead, listener)
+                    : file.open(onRead);
+        } catch (IOException e) {
+            passOver(file.file(), file.path().indexOf('/') < 0, e, listener);
             return null;
         }
-        try {
-            return examine(item.file, item.parent);
-        } catch (IOException e) {
-            throw explained(item.file, e);
-        }
+    }
+
+    /** Whether the files may change while they are read. */
+    public boolean isLive() {
+        return selection.live();
     }
 
     static IOException explained(Path file, IOException failure) {

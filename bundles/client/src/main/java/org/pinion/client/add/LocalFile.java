@@ -85,12 +85,13 @@ public record LocalFile(
     private int checked(int result) throws IOException {
         if (result < 0 && stat.isRegularFile() && hasChanged()) {
             throw new IOException(
-                    file + " changed while it was being read, so nothing was pinned; add it again when it is complete");
+                    file
+                            + " changed while it was being read, so nothing was pinned; add it again when it is complete, or pass --live");
         }
         return result;
     }
 
-    private boolean hasChanged() throws IOException {
+    boolean hasChanged() throws IOException {
         try {
             BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
             return now.size() != stat.size()

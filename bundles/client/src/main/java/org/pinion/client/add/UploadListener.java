@@ -13,6 +13,7 @@
  */
 package org.pinion.client.add;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -30,4 +31,7 @@ public interface UploadListener {
 
     /** The upload broke, and is tried again after the delay. Both counts then begin at zero. */
     default void retrying(String reason, Duration delay) {}
+
+    /** An entry of a {@linkplain FileSelection#live live} folder is left out or may be inconsistent. A retry reports it again. */
+    default void incomplete(Path file, String reason) {}
 }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Chunked transfer coding; small pieces are collected, and a chunk with its head and its end is one write. */
 public final class ChunkedOutput {
@@ -27,10 +28,19 @@ public final class ChunkedOutput {
 
     private static final int END_BYTES = 2;
 
+    /** What {@link #keepAlive} has to send, however full the last chunk was. */
+    private static final int KEPT_BYTES = 4096;
+
     private final OutputStream out;
     private final byte[] buffer = new byte[BUFFER_BYTES];
     /** Where the next byte of the chunk goes. */
     private int at = HEAD_BYTES;
+
+    /** The first byte that has not been sent. Another thread touches these fields only while {@link #isReading}. */
+    private int from = HEAD_BYTES;
+
+    private boolean isReading;
+    private volatile boolean hasSent;
 
     ChunkedOutput(OutputStream out) {
         this.out = out;
@@ -53,15 +63,41 @@ public final class ChunkedOutput {
 
     /** Takes what one read gives; false at the end of the content. To be called after {@link #makeRoom}. */
     boolean read(InputStream content) throws IOException {
-        int size = content.read(buffer, at, room());
+        int size;
+        setReading(true);
+        try {
+            size = content.read(buffer, at, room());
+        } finally {
+            setReading(false);
+        }
         at += Math.max(0, size);
         return size >= 0;
     }
 
-    /** Sends what was collected if nothing more fits. */
+    private synchronized void setReading(boolean now) {
+        isReading = now;
+    }
+
+    /**
+     * Sends one of the collected bytes if the writer waits for its source, and nothing was sent since the last call. Peers and proxies close
+     * a connection on which a body stalls, and HTTP has no empty chunk. Any thread.
+     */
+    synchronized void keepAlive() throws IOException {
+        if (isReading && !hasSent && from < at) {
+            out.write(new byte[] {'1', '\r', '\n', buffer[from++], '\r', '\n'});
+            out.flush();
+        }
+        hasSent = false;
+    }
+
+    /** Sends most of what was collected if nothing more fits. */
     void makeRoom() throws IOException {
         if (room() == 0) {
+            byte[] kept = Arrays.copyOfRange(buffer, Math.max(from, at - KEPT_BYTES), at);
+            at -= kept.length;
             flush();
+            System.arraycopy(kept, 0, buffer, at, kept.length);
+            at += kept.length;
         }
     }
 
@@ -77,16 +113,17 @@ public final class ChunkedOutput {
 
     /** Sends what was collected. */
     public void flush() throws IOException {
-        if (at == HEAD_BYTES) {
-            return;
+        if (at > from) {
+            byte[] head = (Integer.toHexString(at - from) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+            int start = from - head.length;
+            System.arraycopy(head, 0, buffer, start, head.length);
+            buffer[at] = '\r';
+            buffer[at + 1] = '\n';
+            out.write(buffer, start, at + END_BYTES - start);
+            out.flush();
+            hasSent = true;
         }
-        byte[] head = (Integer.toHexString(at - HEAD_BYTES) + "\r\n").getBytes(StandardCharsets.US_ASCII);
-        int start = HEAD_BYTES - head.length;
-        System.arraycopy(head, 0, buffer, start, head.length);
-        buffer[at] = '\r';
-        buffer[at + 1] = '\n';
-        out.write(buffer, start, at + END_BYTES - start);
-        out.flush();
+        from = HEAD_BYTES;
         at = HEAD_BYTES;
     }
 }

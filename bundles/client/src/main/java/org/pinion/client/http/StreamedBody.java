@@ -17,6 +17,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.OverloadHeaders;
 import org.pinion.common.http.wire.HttpConnection;
@@ -26,6 +29,9 @@ import org.pinion.common.http.wire.HttpConnection;
  * methods are for the thread that reads the response.
  */
 public abstract class StreamedBody {
+    /** A silence is noticed within two of these, and nginx allows 60 s. */
+    private static final long KEEP_ALIVE_SECONDS = 25;
+
     private final Map<String, String> ownHeaders;
     private boolean started;
     private volatile @Nullable IOException failure;
@@ -81,6 +87,8 @@ public abstract class StreamedBody {
     /** Sends everything; a source that fails ends the connection. */
     public final void run(HttpConnection connection) {
         ChunkedOutput out = new ChunkedOutput(connection.out());
+        AtomicReference<@Nullable ChunkedOutput> sending = new AtomicReference<>(out);
+        keepAliveLater(sending);
         try {
             write(out);
             out.end();
@@ -91,10 +99,34 @@ public abstract class StreamedBody {
             // the reader would otherwise wait forever for the response to a request that never ends
             failure = new IOException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
             connection.close();
+        } catch (OutOfMemoryError e) {
+            failure = new IOException(
+                    "the upload needs more than this program's "
+                            + (Runtime.getRuntime().maxMemory() >> 20)
+                            + " MiB of heap, so nothing was pinned; raise it, as with JAVA_TOOL_OPTIONS=-Xmx1g",
+                    e);
+            connection.close();
         } catch (IOException serverEnded) {
             // the server answers before it closes: the reader will see why
             return;
+        } finally {
+            sending.set(null);
         }
+    }
+
+    /** The timer outlasts a short upload, so it must not keep its buffer. */
+    private static void keepAliveLater(AtomicReference<@Nullable ChunkedOutput> sending) {
+        CompletableFuture.delayedExecutor(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS).execute(() -> {
+            ChunkedOutput out = sending.get();
+            try {
+                if (out != null) {
+                    out.keepAlive();
+                    keepAliveLater(sending);
+                }
+            } catch (IOException closed) {
+                // The sender fails at its next write.
+            }
+        });
     }
 
     /** Why the source could not be read; null = it could. */

@@ -67,7 +67,14 @@ final class ContentSample {
         List<Cid> leaves = new ArrayList<>();
         if (total >= MIN_UPLOAD_BYTES) {
             for (Position position : positions) {
-                leaves.add(leafAt(position, options, kept));
+                try {
+                    leaves.add(leafAt(position, options, kept));
+                } catch (IOException e) {
+                    // The upload itself reports a live file that cannot be read.
+                    if (!walk.isLive()) {
+                        throw e;
+                    }
+                }
             }
         }
         return leaves;

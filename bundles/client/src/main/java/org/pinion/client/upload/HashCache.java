@@ -27,7 +27,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,25 +49,28 @@ import org.pinion.ipld.multiformats.Multihash;
 final class HashCache {
     static final int MAX_ENTRIES = (int) Math.min(1 << 22, Runtime.getRuntime().maxMemory() / 800);
 
-    /** A file may change again within the resolution of its times, which is 2 s on FAT. */
-    private static final Duration SETTLING = Duration.ofSeconds(2);
+    /** Every file is read again within this time, whatever its times say. */
+    static final Duration MAX_AGE = Duration.ofDays(14);
+
+    /** Files that begin otherwise count as empty. An earlier release reads it as a negative count, and then fails the checksum. */
+    private static final int FORMAT = -2;
 
     private static final Duration MAX_UNUSED = Duration.ofDays(90);
     private static final String SUFFIX = ".hashes";
 
     private final @Nullable Path file;
-    private final InstantSource clock;
+    private final TrustedTimes times;
     private final Map<UUID, Root> earlier = new HashMap<>();
     private final Map<UUID, Root> current = new HashMap<>();
 
     /** The CID stays encoded, which halves the memory. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Root(byte[] cid, long cumulativeBytes) {}
+    private record Root(byte[] cid, long cumulativeBytes, long readAtSeconds) {}
 
     /** {@code scope} has all that the roots depend on beside the files: the cluster that has reported them, and the options. */
-    HashCache(@Nullable Path folder, String scope, InstantSource clock) {
+    HashCache(@Nullable Path folder, String scope, TrustedTimes times) {
         file = folder == null ? null : folder.resolve(digest(scope) + SUFFIX);
-        this.clock = clock;
+        this.times = times;
     }
 
     private static UUID digest(String text) {
@@ -83,21 +85,13 @@ final class HashCache {
         if (file == null || !local.stat().isRegularFile()) {
             return null;
         }
-        try {
-            // Programs can set the modification time back, but not the time of the inode's last change.
-            FileTime modified = local.stat().lastModifiedTime();
-            FileTime changed =
-                    local.file().getFileSystem().supportedFileAttributeViews().contains("unix")
-                            ? (FileTime) Files.getAttribute(local.file(), "unix:ctime")
-                            : modified;
-            return changed.toInstant().plus(SETTLING).isAfter(clock.instant())
-                    ? null
-                    : digest(local.path() + "\0" + local.stat().fileKey() + local.bytes() + " "
-                            + modified.to(TimeUnit.NANOSECONDS) + " " + changed.to(TimeUnit.NANOSECONDS) + " "
-                            + local.attributes().mode());
-        } catch (IOException reportedWhenRead) {
-            return null;
-        }
+        FileTime changed = times.changeTime(local.file());
+        return changed == null
+                ? null
+                : digest(local.path() + "\0" + local.stat().fileKey() + local.bytes() + " "
+                        + local.stat().lastModifiedTime().to(TimeUnit.NANOSECONDS) + " "
+                        + changed.to(TimeUnit.NANOSECONDS) + " "
+                        + local.attributes().mode());
     }
 
     synchronized boolean isEmpty() {
@@ -112,7 +106,7 @@ final class HashCache {
     synchronized void put(@Nullable UUID key, Cid cid, long cumulativeBytes) {
         if (key != null && current.size() < MAX_ENTRIES) {
             earlier.remove(key);
-            current.put(key, new Root(cid.bytes(), cumulativeBytes));
+            current.put(key, new Root(cid.bytes(), cumulativeBytes, times.now().getEpochSecond()));
         }
     }
 
@@ -135,10 +129,14 @@ final class HashCache {
         CRC32 checksum = new CRC32();
         try (DataInputStream in = new DataInputStream(
                 new CheckedInputStream(new BufferedInputStream(Files.newInputStream(file)), checksum))) {
-            for (int left = Math.min(in.readInt(), MAX_ENTRIES); left > 0; left--) {
-                earlier.put(
-                        new UUID(in.readLong(), in.readLong()),
-                        new Root(in.readNBytes(in.readUnsignedByte()), in.readLong()));
+            long now = times.now().getEpochSecond();
+            for (int left = in.readInt() == FORMAT ? Math.min(in.readInt(), MAX_ENTRIES) : 0; left > 0; left--) {
+                UUID key = new UUID(in.readLong(), in.readLong());
+                Root root = new Root(in.readNBytes(in.readUnsignedByte()), in.readLong(), in.readLong());
+                long age = now - root.readAtSeconds;
+                if (age >= 0 && age < lifetimeSeconds(key)) {
+                    earlier.put(key, root);
+                }
             }
             if (checksum.getValue() != in.readLong()) {
                 earlier.clear();
@@ -146,6 +144,11 @@ final class HashCache {
         } catch (IOException absentOrTruncated) {
             earlier.clear();
         }
+    }
+
+    /** From half of {@link #MAX_AGE} to all of it, so that a nightly add does not read all files in the same night. */
+    private static long lifetimeSeconds(UUID key) {
+        return MAX_AGE.toSeconds() - Math.floorMod(key.getLeastSignificantBits(), MAX_AGE.toSeconds() / 2);
     }
 
     /** Replaces the cache with the entries that were used or added, and returns whether it could. */
@@ -173,6 +176,7 @@ final class HashCache {
         CRC32 checksum = new CRC32();
         try (DataOutputStream out = new DataOutputStream(
                 new CheckedOutputStream(new BufferedOutputStream(Files.newOutputStream(target)), checksum))) {
+            out.writeInt(FORMAT);
             out.writeInt(current.size());
             for (Map.Entry<UUID, Root> entry : current.entrySet()) {
                 out.writeLong(entry.getKey().getMostSignificantBits());
@@ -180,6 +184,7 @@ final class HashCache {
                 out.writeByte(entry.getValue().cid.length);
                 out.write(entry.getValue().cid);
                 out.writeLong(entry.getValue().cumulativeBytes);
+                out.writeLong(entry.getValue().readAtSeconds);
             }
             out.writeLong(checksum.getValue());
         }
@@ -191,7 +196,7 @@ final class HashCache {
                 if (Files.getLastModifiedTime(other)
                         .toInstant()
                         .plus(MAX_UNUSED)
-                        .isBefore(clock.instant())) {
+                        .isBefore(times.now())) {
                     Files.deleteIfExists(other);
                 }
             }

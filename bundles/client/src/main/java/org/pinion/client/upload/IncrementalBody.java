@@ -95,27 +95,19 @@ final class IncrementalBody extends MultipartBody {
         ImportOptions options = UploadParams.importOptions(params);
         try {
             String omittedPrefix = null;
-            for (LocalFile file = walk.next(); file != null; file = walk.next()) {
+            for (LocalFile file = walk.next(listener); file != null; file = walk.next(listener)) {
                 if (omittedPrefix != null && file.path().startsWith(omittedPrefix)) {
                     continue;
                 }
                 DagRoot folder = omitted.referenceFor(file);
-                Entry entry = new Entry(
-                        file.path(),
-                        folder == null ? file.kind() : Kind.FILE,
-                        InputStream.nullInputStream(),
-                        Optional.empty(),
-                        file.attributes());
-                String target = file.linkTarget();
-                queue(out, (to, present) -> {
-                    beginPart(entry, to);
-                    to.text(target);
-                });
                 if (folder != null) {
                     omittedPrefix = file.path() + "/";
+                    begin(file, Kind.FILE, out);
                     refer(folder, out);
                 } else if (file.kind() == Kind.FILE) {
                     add(file, options, out);
+                } else {
+                    begin(file, file.kind(), out);
                 }
             }
             flush(out);
@@ -126,6 +118,15 @@ final class IncrementalBody extends MultipartBody {
         }
     }
 
+    private void begin(LocalFile file, Kind kind, ChunkedOutput out) {
+        Entry entry = new Entry(file.path(), kind, InputStream.nullInputStream(), Optional.empty(), file.attributes());
+        String target = file.linkTarget();
+        queue(out, (to, present) -> {
+            beginPart(entry, to);
+            to.text(target);
+        });
+    }
+
     private void refer(DagRoot known, ChunkedOutput out) {
         queue(out, (to, present) -> write(UploadRecord.reference(known.cid(), known.cumulativeBytes()), to));
     }
@@ -134,12 +135,18 @@ final class IncrementalBody extends MultipartBody {
         UUID key = cache.key(file);
         DagRoot known = key == null ? null : cache.get(key);
         if (known != null) {
+            begin(file, Kind.FILE, out);
             refer(known, out);
             return;
         }
         // The peer keeps the same list, so it changes only when a record is written.
         Map<Cid, Boolean> sentLeaves = new BoundedMap<>(repeatableLeaves, true);
-        try (InputStream content = file.open(bytes -> {})) {
+        ReadOutcome outcome = new ReadOutcome(listener);
+        try (InputStream content = walk.open(file, bytes -> {}, outcome)) {
+            if (content == null) {
+                return;
+            }
+            begin(file, Kind.FILE, out);
             DagRoot root = FileImporter.addFile(
                     content,
                     params.attributes().of(file.attributes()),
@@ -149,7 +156,7 @@ final class IncrementalBody extends MultipartBody {
             if (hash.code() == Multihash.IDENTITY) {
                 queue(out, (to, present) -> write(UploadRecord.of(new Block(root.cid(), hash.digest())), to));
             }
-            cache.put(key, root.cid(), root.cumulativeBytes());
+            cache.put(outcome.isWhole() ? key : null, root.cid(), root.cumulativeBytes());
         }
     }
 

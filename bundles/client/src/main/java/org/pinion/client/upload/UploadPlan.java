@@ -20,7 +20,6 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -101,7 +100,9 @@ public final class UploadPlan implements AutoCloseable {
                 .map(file -> file.toAbsolutePath().normalize())
                 .toList();
         HashCache cache = new HashCache(
-                files.options().hashCache(), cluster + paths + options + params.attributes(), InstantSource.system());
+                files.options().hashCache(),
+                cluster + paths + options + params.attributes(),
+                new TrustedTimes(InstantSource.system()));
         if (!files.options().rehash()) {
             cache.load();
         }
@@ -130,18 +131,23 @@ public final class UploadPlan implements AutoCloseable {
         return new MultipartBody() {
             @Override
             void writeParts(ChunkedOutput out) throws IOException {
-                for (LocalFile file = local(walk::next); file != null; file = local(walk::next)) {
+                for (LocalFile file = local(() -> walk.next(listener));
+                        file != null;
+                        file = local(() -> walk.next(listener))) {
                     writeFile(file, out);
                 }
             }
 
             private void writeFile(LocalFile file, ChunkedOutput out) throws IOException {
                 UUID key = cache.key(file);
-                try (InputStream content = Objects.requireNonNull(local(() -> file.open(listener::sent)))) {
-                    beginPart(file.entry(content), out);
-                    copy(content, out);
+                ReadOutcome outcome = new ReadOutcome(listener);
+                try (InputStream content = local(() -> walk.open(file, listener::sent, outcome))) {
+                    if (content != null) {
+                        beginPart(file.entry(content), out);
+                        copy(content, out);
+                    }
                 }
-                if (key != null && unconfirmed.size() < MAX_UNCONFIRMED) {
+                if (key != null && outcome.isWhole() && unconfirmed.size() < MAX_UNCONFIRMED) {
                     unconfirmed.put(file.path(), key);
                 }
             }

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -83,5 +84,35 @@ class ChunkedOutputTest {
         assertThat(Arrays.copyOfRange(all.toByteArray(), 1, 1 + content.length)).isEqualTo(content);
         assertThat(Arrays.copyOfRange(all.toByteArray(), 1 + content.length, 1 + 2 * content.length))
                 .isEqualTo(content);
+    }
+
+    @Test
+    void aSilentSourceKeepsTheConnectionAliveAlsoRightAfterAFullChunk() throws IOException {
+        byte[] content = new byte[(128 << 10) - 9];
+        new Random(1).nextBytes(content);
+        out.bytes(content, content.length);
+        out.makeRoom();
+
+        out.read(new InputStream() {
+            @Override
+            public int read() throws IOException {
+                for (int i = 0; i < 4; i++) {
+                    out.keepAlive();
+                }
+                return -1;
+            }
+        });
+        out.keepAlive();
+        out.flush();
+
+        List<Integer> sizes = new ArrayList<>();
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (byte[] write : writes) {
+            int line = new String(write, StandardCharsets.ISO_8859_1).indexOf("\r\n");
+            sizes.add(Integer.parseInt(new String(write, 0, line, StandardCharsets.US_ASCII), 16));
+            all.write(write, line + 2, write.length - line - 4);
+        }
+        assertThat(sizes).containsExactly(content.length - 4096, 1, 1, 1, 4093);
+        assertThat(all.toByteArray()).isEqualTo(content);
     }
 }

@@ -52,7 +52,11 @@ class HashCacheTest {
     }
 
     private HashCache open(String scope) {
-        HashCache cache = new HashCache(folder.resolve("cache"), scope, LATER);
+        return open(scope, LATER);
+    }
+
+    private HashCache open(String scope, InstantSource clock) {
+        HashCache cache = new HashCache(folder.resolve("cache"), scope, new TrustedTimes(clock, type -> true));
         cache.load();
         return cache;
     }
@@ -76,9 +80,33 @@ class HashCacheTest {
     }
 
     @Test
-    void aFileThatHasJustChangedIsNotCached() throws IOException {
-        InstantSource then = InstantSource.fixed(Files.getLastModifiedTime(file).toInstant());
-        assertThat(new HashCache(folder, "", then).key(find())).isNull();
+    void aFileIsNotCachedWhileAMappedPageOfItMayStillBeDirty() throws IOException {
+        InstantSource then =
+                InstantSource.fixed(Files.getLastModifiedTime(file).toInstant().plusSeconds(35));
+        assertThat(open("cluster", then).key(find())).isNull();
+    }
+
+    @Test
+    void aFileSystemThatIsNotKnownToKeepTimesIsNotCached() throws IOException {
+        assertThat(new HashCache(folder, "", new TrustedTimes(LATER, type -> false)).key(find()))
+                .isNull();
+    }
+
+    @Test
+    void usingAnEntryDoesNotKeepItFromExpiring() throws IOException {
+        HashCache used = open(
+                "cluster",
+                InstantSource.offset(LATER, HashCache.MAX_AGE.dividedBy(2).minusHours(1)));
+        assertThat(used.get(used.key(find()))).isNotNull();
+        assertThat(used.save()).isTrue();
+
+        assertThat(open("cluster", InstantSource.offset(LATER, HashCache.MAX_AGE))
+                        .isEmpty())
+                .isTrue();
+        assertThat(open("cluster", InstantSource.offset(LATER, Duration.ofDays(-1)))
+                        .isEmpty())
+                .as("after the clock was set back")
+                .isTrue();
     }
 
     @Test

@@ -33,8 +33,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,17 +53,42 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Incremental and resumed uploads of ctl to three real peers. */
 @UsesSharedCluster(SharedClusters.Kind.CRDT)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UploadsTest {
+    private static final String WITH_ATTRIBUTES = "-w --cid-version 1 --inline --preserve-mode --preserve-mtime";
     private static final int MEGABYTE = 1 << 20;
     private static final long SEED = Long.getLong("pinion.seed", 74);
     private static final Random RANDOM = new Random(SEED);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
+    static Path settling;
+
+    private static Instant cacheable;
+
+    @TempDir
     Path folder;
 
     private ContentCluster cluster;
     private CuttingProxy link;
+
+    /** The hash cache takes only files that are a minute old, so they age while the other tests run. */
+    @BeforeAll
+    static void writeTheUnchangedFolders() throws IOException {
+        for (String options : List.of("", WITH_ATTRIBUTES)) {
+            Path tree = write(settling.resolve(options.length() + "/tree/big"), 4 * MEGABYTE)
+                    .getParent();
+            for (int i = 0; i < 600; i++) {
+                write(
+                        tree.resolve(List.of("a", "a/deep", "b/x", "b.c", "b/z", "\u65e5")
+                                        .get(i % 6) + "/" + i),
+                        1 + i % 99);
+            }
+            Files.createDirectory(tree.resolve("a/empty"));
+            Files.createSymbolicLink(tree.resolve("a/link"), Path.of("0"));
+        }
+        cacheable = Instant.now().plusSeconds(61);
+    }
 
     @BeforeEach
     void connect(SharedClusters shared) throws IOException {
@@ -80,10 +109,14 @@ class UploadsTest {
     }
 
     private Path write(String path, int size) throws IOException {
+        return write(folder.resolve(path), size);
+    }
+
+    private static Path write(Path file, int size) throws IOException {
         byte[] bytes = new byte[size];
         RANDOM.nextBytes(bytes);
-        Files.createDirectories(folder.resolve(path).getParent());
-        return Files.write(folder.resolve(path), bytes);
+        Files.createDirectories(file.getParent());
+        return Files.write(file, bytes);
     }
 
     private Content add(String options, Path file) throws IOException {
@@ -136,27 +169,18 @@ class UploadsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "-w --cid-version 1 --inline --preserve-mode --preserve-mtime"})
+    @Order(Integer.MAX_VALUE)
+    @ValueSource(strings = {"", WITH_ATTRIBUTES})
     void anUnchangedFolderTravelsAsOneReferenceAndOutlivesItsOldVersion(String options) throws Exception {
-        Path tree = write("tree/big", 4 * MEGABYTE).getParent();
-        for (int i = 0; i < 600; i++) {
-            write(
-                    "tree/"
-                            + List.of("a", "a/deep", "b/x", "b.c", "b/z", "\u65e5")
-                                    .get(i % 6) + "/" + i,
-                    1 + i % 99);
-        }
-        Files.createDirectory(tree.resolve("a/empty"));
-        Files.createSymbolicLink(tree.resolve("a/link"), Path.of("0"));
-        Instant cacheable = Instant.now().plusSeconds(2);
+        Path tree = settling.resolve(options.length() + "/tree");
         Await.until(
                 "the files are old enough for the hash cache",
-                Duration.ofSeconds(10),
+                Duration.ofMinutes(2),
                 () -> Instant.now().isAfter(cacheable) ? "" : "not yet",
                 () -> "");
         String command = "add -r --rmin 3 --rmax 3 " + options;
         String old = ctl(command + " -Q --wait", tree).expectSuccess().strip();
-        write("tree/b/y/new", 100);
+        write(tree.resolve("b/y/new"), 100);
         link.takeSentBytes();
 
         String lines = ctl(command, tree).expectSuccess();
@@ -328,5 +352,22 @@ class UploadsTest {
         ctl("get -o " + folder.resolve("copy"), "uploads").expectSuccess();
         assertThat(folder.resolve("copy/index.html")).hasContent("new");
         assertThat(folder.resolve("copy/video")).hasSameBinaryContentAs(video);
+    }
+
+    @Test
+    void aLiveFolderIsStoredWithoutWhatCannotBeReadOnBothWaysOfAdding() throws Exception {
+        Path file = write("tree/file", 5 * MEGABYTE);
+        cluster.peer(0).bash("mkfifo " + file.resolveSibling("queue")).expectSuccess();
+
+        Program.Result streamed = ctl("add -r -Q --live", file.getParent());
+        Program.Result incremental = ctl("add -r -Q --live", file.getParent());
+
+        for (Program.Result result : List.of(streamed, incremental)) {
+            assertThat(result.exitCode()).isEqualTo(23);
+            assertThat(result.err()).containsOnlyOnce("queue is no file").contains("1 entry is missing or cut");
+        }
+        assertThat(ctl("add -r -Q --live --ignore queue", file.getParent()).expectSuccess())
+                .isEqualTo(streamed.out())
+                .isEqualTo(incremental.out());
     }
 }

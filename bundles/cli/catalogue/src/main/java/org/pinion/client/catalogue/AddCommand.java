@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.Download;
@@ -121,7 +122,9 @@ final class AddCommand {
     }
 
     private void run() throws IOException {
-        List<String> paths = call.arguments();
+        List<String> paths = call.arguments().stream()
+                .map(path -> FileChoices.followed(call, path))
+                .toList();
         if (paths.isEmpty()) {
             throw call.wrong("", "need at least one path");
         }
@@ -152,6 +155,7 @@ final class AddCommand {
         if (readByPerson) {
             call.print(AddSummary.of(call, root, bytes));
         }
+        Objects.requireNonNull(progress).requireWhole();
     }
 
     /** Returns the replaced options. */

@@ -208,6 +208,11 @@ public abstract class CommandRun extends Invocation {
     /** The failure that tells that something did not work although the words were right; see {@link #wrong}. */
     public abstract RuntimeException failed(String doing, @Nullable String why);
 
+    /** The failure that tells that the command has done its work, except for the parts that it has listed. */
+    protected RuntimeException partial(String why) {
+        return failed("", why);
+    }
+
     /** The failure that tells that a wait took longer than wanted. */
     protected abstract RuntimeException tooLate(Cid cid);
 }

@@ -14,6 +14,7 @@
 package org.pinion.client.catalogue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +36,9 @@ final class FileChoices {
                 Source.FILE.completing(Option.text("", "a file of such rules, one on each line", "ignore-rules-path")),
                 Option.flag("follow the symbolic links among the paths", "dereference-args"),
                 Option.flag("follow all symbolic links", "dereference-symlinks"),
+                Option.flag(
+                        "store what can be read of folders that are in use, list the rest, and then exit with 23",
+                        "live"),
                 Option.text("", "the file name of standard input", "stdin-name"));
     }
 
@@ -46,7 +50,20 @@ final class FileChoices {
                 FileTree.selecting(params.hidden()).and(name -> !rules.ignores(name)),
                 call.flag("dereference-symlinks") ? FileSelection.Links.ALL : named,
                 params.attributes().preserveMode() || params.attributes().preserveMtime(),
-                call.surroundings().pipes());
+                call.surroundings().pipes(),
+                call.flag("live"));
+    }
+
+    /** As in Kubo, a link that is followed is added under the name of its target. Links without one fail later, with their own name. */
+    static String followed(CommandRun call, String path) {
+        boolean follows = call.flag("dereference-args") || call.flag("dereference-symlinks");
+        try {
+            return follows && !FileSource.local(List.of(path)).isEmpty() && Files.isSymbolicLink(Path.of(path))
+                    ? Path.of(path).toRealPath().toString()
+                    : path;
+        } catch (IOException noTarget) {
+            return path;
+        }
     }
 
     private static IgnoreRules ignoreRules(CommandRun call) {
@@ -73,13 +90,18 @@ final class FileChoices {
                                     .limit(MAX_NAMED_RULES)
                                     .collect(Collectors.joining(", ")) + ". Write build instead of build/");
         }
+        if (!rules.unlikeKubo().isEmpty()) {
+            call.note("warning: ipfs add reads these rules as regular expressions, and leaves out other files: "
+                    + rules.unlikeKubo().stream().limit(MAX_NAMED_RULES).collect(Collectors.joining(", "))
+                    + ". Here only * and [] are special, and [!a] is any character but a");
+        }
         return rules;
     }
 
     /** Fails if an entry cannot be added, says what is left out, and returns the bytes of all files. */
     static long survey(CommandRun call, List<Path> paths, FileSelection selection) {
         FolderSurvey survey = FolderSurvey.of(paths, selection);
-        survey.requireAddable(call, "; --ignore NAME leaves an entry out");
+        survey.requireAddable(call, "; --ignore NAME leaves an entry out, and --live every one that cannot be read");
         if (!survey.leftOut().isEmpty()) {
             call.note("left out: " + survey.leftOut()
                     + (call.flag("hidden") ? "" : "; --hidden adds the names that begin with a dot"));

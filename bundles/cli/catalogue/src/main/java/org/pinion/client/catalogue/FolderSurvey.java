@@ -62,19 +62,19 @@ final class FolderSurvey {
                 if (file == null) {
                     return;
                 }
-                count(file);
+                count(file, walk.isLive());
             } catch (IOException e) {
                 fault(String.valueOf(e.getMessage()));
             }
         }
     }
 
-    private void count(LocalFile file) {
+    private void count(LocalFile file, boolean isLive) {
         bytes += file.bytes();
         isEmpty &= file.kind() == Kind.FOLDER;
         if (file.kind() == Kind.LINK && links++ == 0) {
             firstLink = file.path();
-        } else if (file.kind() == Kind.FILE && !Files.isReadable(file.file())) {
+        } else if (file.kind() == Kind.FILE && !isLive && !Files.isReadable(file.file())) {
             fault(file.file() + ": permission denied");
         }
     }

@@ -20,6 +20,8 @@ import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.pinion.common.InputFiles;
 import org.pinion.common.text.LineReader;
@@ -29,8 +31,32 @@ import org.pinion.common.text.TextDecoder;
 final class IgnoreRules {
     private static final int MAX_LINES = 10_000;
 
+    private static final Map<String, String> POSIX_CLASSES = Map.of(
+            "[:digit:]",
+            "0-9",
+            "[:xdigit:]",
+            "0-9a-fA-F",
+            "[:lower:]",
+            "a-z",
+            "[:upper:]",
+            "A-Z",
+            "[:alpha:]",
+            "a-zA-Z",
+            "[:alnum:]",
+            "0-9a-zA-Z",
+            "[:blank:]",
+            " \t",
+            "[:space:]",
+            " \t-\r");
+
+    /** A set of characters, or an escape, that means the same in a glob and in the regular expression that Kubo makes of a rule. */
+    private static final Pattern COMMON_SYNTAX = Pattern.compile("\\[\\^?(?:\\w-\\w|\t-\r|[\\w. \t]){1,64}]|\\\\[*#!]");
+
+    private static final Pattern SPECIAL_IN_KUBO = Pattern.compile("[\\[(){}|+^$\\\\]|^[#!]");
+
     private final List<Rule> rules = new ArrayList<>();
     private final List<String> ineffective = new ArrayList<>();
+    private final List<String> unlikeKubo = new ArrayList<>();
 
     private record Rule(PathMatcher names, boolean ignores) {}
 
@@ -54,8 +80,20 @@ final class IgnoreRules {
             return;
         }
         String name = rule.replaceFirst("^!?/?(\\*\\*/)?", "").replaceFirst("/\\*\\*$", "");
-        if (name.contains("/") || name.contains("?")) {
+        // Kubo applies /** to what is below a name, and a name has nothing below it.
+        boolean isBelowTheRoot = rule.matches("!?/\\*\\*+");
+        if (name.contains("/") || name.contains("?") || isBelowTheRoot) {
             ineffective.add(rule);
+        }
+        if (isBelowTheRoot) {
+            return;
+        }
+        for (Map.Entry<String, String> posix : POSIX_CLASSES.entrySet()) {
+            name = name.replace(posix.getKey(), posix.getValue());
+        }
+        if (SPECIAL_IN_KUBO.matcher(COMMON_SYNTAX.matcher(name).replaceAll("x")).find()
+                || !line.strip().equals(line.replaceAll("^ +| +$", ""))) {
+            unlikeKubo.add(rule);
         }
         String glob = name.replaceAll("(?<!\\\\)[?{}]", "\\\\$0").replace("[^", "[!");
         try {
@@ -68,6 +106,11 @@ final class IgnoreRules {
     /** The rules that do not mean what they do to Git. */
     List<String> ineffective() {
         return List.copyOf(ineffective);
+    }
+
+    /** The rules by which Kubo may leave out other names, because it passes their special characters to a regular expression. */
+    List<String> unlikeKubo() {
+        return List.copyOf(unlikeKubo);
     }
 
     boolean ignores(String name) {

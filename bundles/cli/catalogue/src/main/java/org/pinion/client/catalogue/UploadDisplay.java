@@ -16,6 +16,8 @@ package org.pinion.client.catalogue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.pinion.client.TextRenderer;
 import org.pinion.client.add.UploadListener;
@@ -28,11 +30,14 @@ final class UploadDisplay implements UploadListener {
             Option.flag("read every file and every stored copy, even if its size and times have not changed", "rehash");
     static final Option RETRY = Option.duration("2m", "how long to retry a broken upload; 0s means never", "retry-for");
 
+    private static final int MAX_COUNTED = 100_000;
+
     private final CommandRun call;
     private final boolean shown;
     private final long totalBytes;
     private final AtomicLong sent = new AtomicLong();
     private final AtomicLong skipped = new AtomicLong();
+    private final Set<Path> incomplete = ConcurrentHashMap.newKeySet();
     private volatile UploadProgress line;
 
     /** {@code totalBytes} is negative if it is unknown. */
@@ -72,6 +77,24 @@ final class UploadDisplay implements UploadListener {
         tick();
     }
 
+    @Override
+    public void incomplete(Path file, String reason) {
+        if (incomplete.size() >= MAX_COUNTED || incomplete.add(file)) {
+            clear();
+            call.surroundings().progress().println(RowPrinter.line(reason));
+            call.surroundings().progress().flush();
+        }
+    }
+
+    /** Fails with its own exit code if the upload has left out or cut a live file. */
+    void requireWhole() {
+        if (!incomplete.isEmpty()) {
+            throw call.partial("the content is stored, but " + (incomplete.size() >= MAX_COUNTED ? "at least " : "")
+                    + incomplete.size() + (incomplete.size() == 1 ? " entry is" : " entries are")
+                    + " missing or cut, as listed above");
+        }
+    }
+
     private void tick() {
         call.unlessInterrupted(this);
         if (shown) {
@@ -83,6 +106,7 @@ final class UploadDisplay implements UploadListener {
     public void retrying(String reason, Duration delay) {
         clear();
         call.note("warning: " + reason + "; resuming in " + delay.toSeconds() + " s");
+        incomplete.clear();
         sent.set(0);
         skipped.set(0);
         line = newLine();

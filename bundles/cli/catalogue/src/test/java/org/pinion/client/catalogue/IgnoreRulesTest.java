@@ -20,6 +20,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,7 +40,10 @@ class IgnoreRulesTest {
         "uil,false",
         "build/,false",
         "build/*,false",
-        "buil?,false"
+        "buil?,false",
+        "/**,false",
+        "[[:lower:]]uild,true",
+        "[[:digit:]]uild,false"
     })
     void aRuleMatchesNamesAsInKubo(String rule, boolean ignores) {
         rules.add(rule);
@@ -58,5 +62,13 @@ class IgnoreRulesTest {
                 .filteredOn(rules::ignores)
                 .containsExactly("a.log");
         assertThat(rules.ineffective()).containsExactly("build/");
+    }
+
+    @Test
+    void aRuleThatKuboReadsAsARegularExpressionIsReported() {
+        List.of("*.(log|tmp)", "[!0-9].log", "c++", "[^0-9].log", "[[:digit:]].log", "\\#a", "*.log")
+                .forEach(rules::add);
+
+        assertThat(rules.unlikeKubo()).containsExactly("*.(log|tmp)", "[!0-9].log", "c++");
     }
 }

@@ -128,7 +128,10 @@ public final class Ctl {
             }
             return e.exitCode();
         } catch (OutOfMemoryError e) {
-            err.println("error : the response is too large for this program's memory; use a filter, or omit --sort");
+            err.println(
+                    "error : the command needs more than this program's "
+                            + (Runtime.getRuntime().maxMemory() >> 20)
+                            + " MiB of heap; raise it, as with JAVA_TOOL_OPTIONS=-Xmx1g. For a listing, use a filter, or omit --sort");
             return FAILED;
         } finally {
             out.flush();

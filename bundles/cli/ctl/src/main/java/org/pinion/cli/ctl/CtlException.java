@@ -20,6 +20,10 @@ final class CtlException extends RuntimeException {
     static final int FAILED = 1;
     static final int API_ERROR = 2;
     static final int NO_SUCH_TOPIC = 3;
+
+    /** The code of rsync for a partial transfer. */
+    static final int PARTIAL = 23;
+
     static final int WAITED_TOO_LONG = 62;
     /** As if the signal for a closed pipe had ended the program. */
     static final int OUTPUT_CLOSED = 141;

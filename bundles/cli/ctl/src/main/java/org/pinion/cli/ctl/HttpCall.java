@@ -114,6 +114,11 @@ final class HttpCall extends ClientRun {
     }
 
     @Override
+    protected RuntimeException partial(String why) {
+        return new CtlException(CtlException.PARTIAL, "warning: " + why);
+    }
+
+    @Override
     protected RuntimeException tooLate(Cid cid) {
         return new CtlException(
                 CtlException.WAITED_TOO_LONG, "error waiting for pin status: context deadline exceeded");

@@ -118,6 +118,11 @@ final class ShellCall extends ClientRun {
     }
 
     @Override
+    protected RuntimeException partial(String why) {
+        return ShellFailure.partial(why);
+    }
+
+    @Override
     protected RuntimeException tooLate(Cid cid) {
         return ShellFailure.failed(
                 "timed out after " + option("wait-timeout") + "; cluster:status " + cid + " shows the progress");

@@ -22,6 +22,9 @@ final class ShellFailure extends RuntimeException {
     static final int FAILED = 1;
     /** The command was written wrongly, or does not exist. */
     static final int WRONG_USAGE = 2;
+    /** The command has done its work, except for the parts that it has listed. */
+    static final int PARTIAL = 23;
+
     /** Somebody pressed ctrl-C. */
     static final int INTERRUPTED = 130;
 
@@ -58,6 +61,10 @@ final class ShellFailure extends RuntimeException {
 
     static ShellFailure failed(String message) {
         return new ShellFailure(FAILED, message);
+    }
+
+    static ShellFailure partial(String message) {
+        return new ShellFailure(PARTIAL, message);
     }
 
     static ShellFailure interrupted() {
