@@ -121,10 +121,25 @@ function noneIfUnknown(error) {
   throw error;
 }
 
+/**
+ * @param {string} name
+ * @param {AbortSignal} signal
+ * @returns {HTMLElement} hidden unless the name is live and the peer has a gateway
+ */
+function siteLink(name, signal) {
+  const link = h('a', {class: 'button', target: '_blank', rel: 'noopener noreferrer', hidden: true}, icon('link'), h('span', null, 'Open the site'));
+  Promise.all([list('names', null, signal), findGateway(signal)]).then(([all, {url}]) => {
+    const site = all.find((one) => one.cid && (one.name === name || one.name === `${name}@${me.user}`));
+    url && site && Object.assign(link, {href: nameUrl(url, site.path), hidden: false});
+  }, () => {});
+  return link;
+}
+
 /** @param {{root: HTMLElement, signal: AbortSignal, rest: string[]}} view */
 export function names({root, signal, rest: [name]}) {
   show(root,
       Boolean(name) && h('a', {class: 'up', href: '#/names'}, icon('back'), 'Names'),
-      h('div', {class: 'title'}, h('h1', {class: 'break'}, name || 'Names'), (name ? mayChange(name) : may('publish')) && publishButton()),
+      h('div', {class: 'title'}, h('h1', {class: 'break'}, name || 'Names'), Boolean(name) && siteLink(name, signal),
+          (name ? mayChange(name) : may('publish')) && publishButton()),
       name ? versions(name, signal) : [published(signal), me.sees_all_pins && followed(signal)]);
 }

@@ -85,7 +85,7 @@ public final class HeaderRules {
         if (line.startsWith("/") || line.matches("https?://.*")) {
             rules.add(new Rule(
                     PATH_TOKEN
-                            .matcher(UrlText.decode(line))
+                            .matcher(UrlText.fold(UrlText.decode(line)).replaceAll("/{2,}", "/"))
                             .results()
                             .map(MatchResult::group)
                             .toList(),
@@ -118,10 +118,11 @@ public final class HeaderRules {
     }
 
     /**
-     * The headers for a decoded path, whose keys ignore case. Values of one rule are joined, and replace those of earlier rules. Headers
+     * The headers for a decoded path, whose keys ignore case. So does the path, as on Netlify. Values of one rule are joined, and replace those of earlier rules. Headers
      * beyond 6,000 characters are left out.
      */
-    public Map<String, String> of(String path) {
+    public Map<String, String> of(String requested) {
+        String path = UrlText.fold(requested);
         Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         String otherSpelling = path.endsWith("/") ? path.substring(0, path.length() - 1) : path + "/";
         for (Rule rule : rules) {
@@ -140,10 +141,16 @@ public final class HeaderRules {
     private static boolean matches(List<String> pattern, String path) {
         BitSet reached = new BitSet();
         reached.set(0);
-        for (String token : pattern) {
+        for (int i = 0; i < pattern.size(); i++) {
+            String token = pattern.get(i);
             BitSet next = new BitSet();
             if (token.startsWith("*")) {
-                next.set(reached.nextSetBit(0), path.length() + 1);
+                // Between two slashes it also stands for no segment at all.
+                boolean isSegment = i > 0
+                        && i + 1 < pattern.size()
+                        && pattern.get(i - 1).endsWith("/")
+                        && pattern.get(i + 1).startsWith("/");
+                next.set(reached.nextSetBit(0) - (isSegment ? 1 : 0), path.length() + 1);
             } else {
                 reached.stream().forEach(from -> advance(token, path, from, next));
             }

@@ -16,8 +16,10 @@ package org.pinion.common.site;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -54,5 +56,10 @@ public final class UrlText {
                         .withPrefix("%")
                         .withUpperCase()
                         .formatHex(found.group().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Equal for two names that differ only in case or Unicode form, as the file systems of macOS and Windows compare them. */
+    static String fold(String name) {
+        return Normalizer.normalize(name.toLowerCase(Locale.ROOT), Normalizer.Form.NFC);
     }
 }

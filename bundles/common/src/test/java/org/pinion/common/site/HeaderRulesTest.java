@@ -40,7 +40,16 @@ class HeaderRulesTest {
         "/:lang/x,/a/b/x,false",
         "/a,/a/,true",
         "/a%20b,/a b,true",
-        "/a:b,/a:c,false"
+        "/a:b,/a:c,false",
+        "/docs/*,/Docs/x.html,true",
+        "/Docs,/docs,true",
+        "/a/*/t.html,/a/t.html,true",
+        "/a/*/t.html,/a/b/c/t.html,true",
+        "/a/*/t.html,/ab/t.html,false",
+        "/a/*/t.html,/at.html,false",
+        "/a/:b/t.html,/a/t.html,false",
+        "/a//b,/a/b,true",
+        "/cafe\u0301,/caf\u00e9,true"
     })
     void pathsHaveWildcardsAndPlaceholders(String rule, String path, boolean matches) throws IOException {
         assertThat(read(rule + "\n  A: 1").of(path).containsKey("a")).isEqualTo(matches);

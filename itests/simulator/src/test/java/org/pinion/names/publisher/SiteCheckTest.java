@@ -190,4 +190,34 @@ class SiteCheckTest extends NamesFixture {
         assertThatThrownBy(() -> first.publish("two")).hasMessageContaining("is blocked");
         assertThat(second.target()).contains("/ipfs/" + cid("three"));
     }
+
+    private String publishAndReport(String... entries) throws IOException {
+        return first.publish("", "cid=" + site(entries)).toString();
+    }
+
+    @Test
+    void aMisnamedStartPageOrRuleFileIsReportedAndPublished() throws IOException {
+        assertThat(publishAndReport("Index.html=home", "docs/index.htm=x", "_redirects.txt=/a /b"))
+                .contains(
+                        "Index.html is not used as the start page", "docs/index.htm is not", "rename it to _redirects");
+        assertThat(publishAndReport("dist/index.html=home", "README=x")).contains("but dist/index.html is one");
+    }
+
+    @Test
+    void linksThatMissOnlyByCaseOrUnicodeFormAreReported() throws IOException {
+        assertThat(publishAndReport(
+                        INDEX,
+                        "a/page.html=<img src=../Logo.png <a href='/caf%C3%A9#top'",
+                        "a/s.css=url(\"BG.png\")",
+                        "logo.png=1",
+                        "a/bg.png=2",
+                        "cafe\u0301.html=3"))
+                .contains(
+                        "a/page.html links to Logo.png, but the file is logo.png",
+                        "a/s.css links to a/BG.png",
+                        "accents encoded differently");
+        assertThat(publishAndReport(
+                        "index.html=<a href=about <a href=https://example.org/About <a href=/api", "about.html=1"))
+                .doesNotContain("Warning");
+    }
 }

@@ -517,4 +517,14 @@ class ClusterSitesTest {
             return key.equals(PeerId.of(KEY)) ? Optional.of(options) : Optional.empty();
         }
     }
+
+    @Test
+    void aSiteReplacesTheAllowedOriginInsteadOfRepeatingIt() throws IOException {
+        live = directory(Map.of(
+                "index.html", NODE.putFile("page"), "_headers", NODE.putFile("/*\n Access-Control-Allow-Origin: *")));
+        point(KEY, "/ipfs/" + live);
+
+        assertThat(get("/").head()).containsOnlyOnce("Access-Control-Allow-Origin");
+        assertThat(get("/", "Origin: https://example.org").head()).containsOnlyOnce("Access-Control-Allow-Origin");
+    }
 }

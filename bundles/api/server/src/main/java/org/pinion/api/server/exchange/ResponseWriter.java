@@ -45,8 +45,16 @@ import org.pinion.spi.http.StreamEnd;
 public final class ResponseWriter implements AutoCloseable {
     public static final String STREAM_ERROR = "X-Stream-Error";
 
-    /** Headers that the server sets itself, and that a handler's value replaces. */
-    private static final Set<String> ONCE = Set.of("server", "date");
+    /** Headers that clients reject or ignore if they come twice, so that a handler's value replaces an earlier one. */
+    private static final Set<String> ONCE = Set.of(
+            "server",
+            "date",
+            "access-control-allow-origin",
+            "access-control-allow-credentials",
+            "access-control-max-age",
+            "cross-origin-embedder-policy",
+            "cross-origin-opener-policy",
+            "cross-origin-resource-policy");
 
     private record Header(String name, String value) {}
 

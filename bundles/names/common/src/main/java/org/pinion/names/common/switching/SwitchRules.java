@@ -41,4 +41,9 @@ public interface SwitchRules {
      * @throws HttpStatusException only before the version is written, to give the attempt up
      */
     NameVersion commit(PublishAttempt attempt);
+
+    /** What the user should know about the content that has gone live; empty if there is nothing. */
+    default String warning() {
+        return "";
+    }
 }

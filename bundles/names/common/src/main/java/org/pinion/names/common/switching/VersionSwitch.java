@@ -136,7 +136,8 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
             throw abandon(refusal);
         }
         services.pins.switched(request.name, version);
-        return new Progress(copies, Optional.of(version), services.pins.metadataWarning(version));
+        return new Progress(
+                copies, Optional.of(version), (services.pins.metadataWarning(version) + " " + rules.warning()).strip());
     }
 
     /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */

@@ -16,6 +16,7 @@ package org.pinion.names.publisher.checking;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.ClusterReads;
@@ -70,37 +71,40 @@ public final class ContentCheck {
         }
     }
 
-    /** As {@link #inspect}, before replication. Returns false if the content is not in the cluster yet, or takes longer. */
-    public boolean inspectEarly(Cid root, NameOptions options, BooleanSupplier isCancelled) {
+    /** As {@link #inspect}, before replication. Empty if the content is not in the cluster yet, or takes longer. */
+    public Optional<String> inspectEarly(Cid root, NameOptions options, BooleanSupplier isCancelled) {
         try {
             return passes(root, options, EARLY_TIME, EARLY_BLOCK_TIMEOUT, isCancelled);
         } catch (ClusterException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;
             }
-            return false;
+            return Optional.empty();
         }
     }
 
     /**
-     * Checks all of replicated content as the gateway would serve it.
+     * Checks all of replicated content as the gateway would serve it, and returns a warning or the empty string.
      *
      * @throws ClusterException with the faults, if a block cannot be read, or if the time is too short
      */
-    public void inspect(Cid root, NameOptions options, Duration timeLeft, BooleanSupplier isCancelled) {
+    public String inspect(Cid root, NameOptions options, Duration timeLeft, BooleanSupplier isCancelled) {
         Duration time = timeLeft.compareTo(MIN_TIME) > 0 ? timeLeft : MIN_TIME;
-        if (!passes(root, options, time, BLOCK_TIMEOUT, isCancelled) && !isCancelled.getAsBoolean()) {
+        Optional<String> warning = passes(root, options, time, BLOCK_TIMEOUT, isCancelled);
+        if (warning.isEmpty() && !isCancelled.getAsBoolean()) {
             throw new ClusterException(
                     ErrorCode.TOO_LARGE,
                     "the folder is too large to check within " + time.toSeconds()
                             + " s; raise --wait-timeout, or pass --no-check");
         }
+        return warning.orElse("");
     }
 
-    private boolean passes(
+    /** The warning about content that has passed; no value if the time has run out. */
+    private Optional<String> passes(
             Cid root, NameOptions options, Duration time, Duration blockTimeout, BooleanSupplier isCancelled) {
         if (root.codec() != Cid.DAG_PB) {
-            return true;
+            return Optional.of("");
         }
         SiteInspection.Report report = report(root, options, time, blockTimeout, isCancelled);
         if (report.faultCount() > 0) {
@@ -110,7 +114,7 @@ public final class ContentCheck {
                     String.join(". ", report.faults()) + (unlisted == 0 ? "" : ". And " + unlisted + " more")
                             + ". To publish it as it is, pass --no-check");
         }
-        return report.isComplete();
+        return report.isComplete() ? Optional.of(report.warning()) : Optional.empty();
     }
 
     private SiteInspection.Report report(

@@ -17,11 +17,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.site.HeaderRules;
+import org.pinion.common.site.NearMisses;
 import org.pinion.common.site.RedirectRules;
 import org.pinion.common.site.SiteFiles;
 import org.pinion.common.site.SiteTree;
@@ -44,12 +50,26 @@ final class SiteInspection implements SiteTree {
 
     private static final int MAX_FAULT_CHARS = 300;
 
+    /** Links are checked in this many pages, and in this much of each and of all. */
+    private static final int MAX_PAGES = 2000;
+
+    private static final int MAX_PAGE_BYTES = 1 << 20;
+    private static final int MAX_BYTES_OF_PAGES = 16 << 20;
+    private static final int MAX_LISTED_WARNINGS = 5;
+
     private final BlockSource blocks;
     private final UnixFsReader reader;
     private final Cid root;
     private final NameOptions options;
     private final BooleanSupplier hasTime;
     private final List<String> faults = new ArrayList<>();
+    private final NearMisses nearMisses = new NearMisses();
+
+    /** The pages nearest to the root come first. */
+    private final NavigableMap<String, Cid> pages = new TreeMap<>(Comparator.<String>comparingLong(
+                    path -> path.chars().filter(c -> c == '/').count())
+            .thenComparing(Comparator.naturalOrder()));
+
     private long faultCount;
     private boolean hasContent;
     private boolean isComplete = true;
@@ -59,8 +79,9 @@ final class SiteInspection implements SiteTree {
      *
      * @param faults the first of {@code faultCount}
      * @param isComplete false if the time ran out
+     * @param warning about what visitors may miss, although it prevents no switch; empty if there is none
      */
-    record Report(List<String> faults, long faultCount, boolean isComplete) {}
+    record Report(List<String> faults, long faultCount, boolean isComplete, String warning) {}
 
     SiteInspection(BlockSource blocks, Cid root, NameOptions options, BooleanSupplier hasTime) {
         this.blocks = blocks;
@@ -91,7 +112,42 @@ final class SiteInspection implements SiteTree {
                 fault("the folder has no files, or only empty ones; check the build");
             }
         }
-        return new Report(List.copyOf(faults), faultCount, isComplete);
+        return new Report(List.copyOf(faults), faultCount, isComplete, isComplete && faultCount == 0 ? warning() : "");
+    }
+
+    private String warning() throws IOException {
+        int left = MAX_BYTES_OF_PAGES;
+        for (Map.Entry<String, Cid> page : pages.entrySet()) {
+            if (left > 0 && hasTime.getAsBoolean() && isFile(page.getValue())) {
+                try (InputStream in = reader.open(page.getValue())) {
+                    byte[] text = in.readNBytes(MAX_PAGE_BYTES);
+                    left -= text.length;
+                    nearMisses.checkLinks(page.getKey(), new String(text, StandardCharsets.UTF_8));
+                }
+            }
+        }
+        List<String> all = nearMisses.warnings();
+        return all.isEmpty()
+                ? ""
+                : all.stream()
+                        .limit(MAX_LISTED_WARNINGS)
+                        .map(SiteInspection::printable)
+                        .collect(Collectors.joining(
+                                ". ", "Warning: ", all.size() > MAX_LISTED_WARNINGS ? ". And more." : "."));
+    }
+
+    private boolean isFile(Cid node) throws IOException {
+        UnixFsStat stat = describe(node);
+        return stat != null && !stat.isDirectory() && stat.type() != UnixFsType.SYMLINK;
+    }
+
+    private void notePath(String path, Cid node) {
+        if (nearMisses.add(path)) {
+            pages.put(path, node);
+            if (pages.size() > MAX_PAGES) {
+                pages.pollLastEntry();
+            }
+        }
     }
 
     private void walk(SiteFiles files, Cid directory, List<String> parent) throws IOException {
@@ -107,6 +163,7 @@ final class SiteInspection implements SiteTree {
             }
             List<String> path =
                     Stream.concat(parent.stream(), Stream.of(child.name())).toList();
+            notePath(String.join("/", path), child.cid());
             if (options.hidden().protects(child.name())) {
                 fault(String.join("/", path) + ": it may hold secrets; remove it, or pass --include " + child.name());
             } else if (child.cid().codec() == Cid.DAG_PB || !hasContent) {
@@ -143,12 +200,16 @@ final class SiteInspection implements SiteTree {
 
     private void fault(String text) {
         if (++faultCount <= MAX_LISTED) {
-            int half = MAX_FAULT_CHARS / 2;
-            String cut = text.length() <= MAX_FAULT_CHARS
-                    ? text
-                    : text.substring(0, half) + "..." + text.substring(text.length() - half);
-            faults.add(cut.replaceAll("[\\p{Cc}\\p{Cs}]", "?"));
+            faults.add(printable(text));
         }
+    }
+
+    private static String printable(String text) {
+        int half = MAX_FAULT_CHARS / 2;
+        String cut = text.length() <= MAX_FAULT_CHARS
+                ? text
+                : text.substring(0, half) + "..." + text.substring(text.length() - half);
+        return cut.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
     }
 
     @Override

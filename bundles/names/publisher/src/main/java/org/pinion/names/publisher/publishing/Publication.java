@@ -38,7 +38,9 @@ public final class Publication implements SwitchRules {
     private final ContentCheck content;
     private final Request request;
     private boolean isFirstLook = true;
-    private boolean isInspected;
+
+    /** No value until the content has been inspected. */
+    private Optional<String> warning = Optional.empty();
 
     /**
      * What is published.
@@ -83,12 +85,11 @@ public final class Publication implements SwitchRules {
     @Override
     public boolean allows(StorageStatus copies, Duration timeLeft, BooleanSupplier isCancelled) {
         Cid cid = request.attempt.cid();
-        if (copies.isStored() && request.inspects && !isInspected) {
-            content.inspect(cid, request.options, timeLeft, isCancelled);
-            isInspected = true;
+        if (copies.isStored() && request.inspects && warning.isEmpty()) {
+            warning = Optional.of(content.inspect(cid, request.options, timeLeft, isCancelled));
         } else if (request.inspects && isFirstLook) {
             // The first line of progress commits the response's status.
-            isInspected = content.inspectEarly(cid, request.options, isCancelled);
+            warning = content.inspectEarly(cid, request.options, isCancelled);
         }
         isFirstLook = false;
         content.requireNotBlocked(request.name, cid);
@@ -103,5 +104,10 @@ public final class Publication implements SwitchRules {
     @Override
     public NameVersion commit(PublishAttempt attempt) {
         return publisher.switchTo(request.name, attempt, request.origin, request.options);
+    }
+
+    @Override
+    public String warning() {
+        return warning.orElse("");
     }
 }
