@@ -17,17 +17,20 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.FileSystemException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.start.PendingStart;
 
 /** Why a component is not active, in one line. Pure. */
 final class ComponentReason {
     private static final int MAX_CHARS = 300;
+    private static final String CAUSED_BY = "Caused by: ";
 
     private ComponentReason() {}
 
@@ -85,17 +88,27 @@ final class ComponentReason {
     }
 
     /**
-     * The cause at the bottom of a stack trace, which names the thing: the lines above it only wrap it. The exception's
-     * class is left out when there is a message.
+     * The cause at the bottom of a stack trace, which names the thing, or the innermost error of the cluster that quotes it, because that
+     * adds what to do. The exception's class is left out when there is a message.
      */
     static String cause(String trace) {
-        String cause = trace.lines()
-                .filter(line -> line.startsWith("Caused by: "))
-                .reduce((first, last) -> last)
-                .map(line -> line.substring("Caused by: ".length()))
-                .orElse(trace.lines().findFirst().orElse(""));
-        String message = cause.replaceFirst("^[\\w.$]+: ", "");
-        return message.isBlank() ? cause : message;
+        List<String> chain = Stream.concat(
+                        trace.lines().limit(1),
+                        trace.lines()
+                                .filter(line -> line.startsWith(CAUSED_BY))
+                                .map(line -> line.substring(CAUSED_BY.length())))
+                .toList();
+        String bottom = chain.isEmpty() ? "" : message(chain.get(chain.size() - 1));
+        return chain.stream()
+                .filter(line -> line.startsWith(ClusterException.class.getName() + ": ") && line.contains(bottom))
+                .reduce((outer, inner) -> inner)
+                .map(ComponentReason::message)
+                .orElse(bottom);
+    }
+
+    private static String message(String line) {
+        String message = line.replaceFirst("^[\\w.$]+: ", "");
+        return message.isBlank() ? line : message;
     }
 
     /** Why an installation failed. Karaf puts failed downloads into suppressed exceptions, and ends a chain of requirements with the unmet one. */

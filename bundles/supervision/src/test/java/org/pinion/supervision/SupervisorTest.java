@@ -33,6 +33,8 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
 import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.http.HttpListening;
 
@@ -251,5 +253,14 @@ class SupervisorTest {
     void theReasonIsTheMessageOfTheLastCause(String failure, String reason) {
         assertThat(ComponentReason.cause(failure.replace(" Caused by", "\n\tat x\nCaused by")))
                 .isEqualTo(reason);
+    }
+
+    @Test
+    void anErrorThatExplainsItsCauseIsNotReducedToIt() {
+        Throwable explained = new ClusterException(
+                ErrorCode.STORAGE, "cannot load: no mapping; check noexec", new UnsatisfiedLinkError("no mapping"));
+
+        assertThat(ComponentReason.cause(ComponentReason.trace(new IllegalStateException(explained))))
+                .isEqualTo(explained.getMessage());
     }
 }

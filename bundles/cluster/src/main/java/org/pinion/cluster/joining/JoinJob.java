@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,10 +27,13 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.common.Backoff;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.NetworkException;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterPolicy;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.JoinState;
+import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
@@ -187,7 +191,7 @@ final class JoinJob implements JoinState, ProblemSource {
         if (probe.hasRecords() || probe.foundTogether(foundsWith)) {
             return applyRecords();
         }
-        reason = isRefused() ? refusal() : ALONE;
+        reason = obstacle();
         return false;
     }
 
@@ -219,6 +223,28 @@ final class JoinJob implements JoinState, ProblemSource {
         }
         LOG.info("joined: the cluster's records are in force");
         return true;
+    }
+
+    /** A wrong setting comes first, because neither trust nor founding a cluster would help against it. */
+    private String obstacle() {
+        NamedCluster cluster = peer.part(NamedCluster.class).now();
+        Host host = peer.host().now();
+        Set<PeerId> contacts = new TreeSet<>(named.contacts());
+        named.bootstrap().ifPresent(contacts::addAll);
+        for (PeerId contact : contacts) {
+            if (cluster != null && cluster.affiliation(contact) == NamedCluster.Affiliation.OTHER) {
+                return "this peer cannot join, because " + contact
+                        + " has another consensus.crdt.cluster_name than its own, \"" + cluster.name()
+                        + "\"; copy that setting from a member, and restart this peer";
+            }
+            if (host != null
+                    && NetworkException.isSecretDiffers(
+                            host.lastFailure(contact).orElse(null))) {
+                return "this peer cannot join, because " + contact
+                        + " has another cluster.secret; copy that setting from a member, and restart this peer";
+            }
+        }
+        return isRefused() ? refusal() : ALONE;
     }
 
     private boolean isRefused() {

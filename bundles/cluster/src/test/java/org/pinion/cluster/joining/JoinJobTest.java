@@ -27,13 +27,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.spi.access.ApiAuthentication;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterPolicy;
+import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.JoinState;
+import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
@@ -175,5 +179,48 @@ class JoinJobTest extends JoiningFixture {
         leaders.add(SELF);
         pass(1);
         assertThat(permission).doesNotExist();
+    }
+
+    @Test
+    void aPeerWhoseBootstrapPeerHasAnotherClusterNameSaysSoAndDoesNotAdviseFounding() {
+        ClusterConfig config = fakes.peer.part(ClusterConfig.class).get();
+        ClusterSettings usual = config.settings();
+        ClusterSettings withBootstrap = new ClusterSettings(
+                usual.peername(),
+                usual.leaveOnShutdown(),
+                usual.listen(),
+                usual.announce(),
+                usual.noAnnounce(),
+                usual.connections(),
+                usual.resources(),
+                usual.pubsub(),
+                usual.dialPeerTimeout(),
+                usual.stateSyncInterval(),
+                usual.pinRecoverInterval(),
+                usual.replicationMin(),
+                usual.replicationMax(),
+                usual.monitorPingInterval(),
+                usual.peerWatchInterval(),
+                usual.mdnsInterval(),
+                usual.pinOnly(),
+                usual.disableRepinning(),
+                usual.followerMode(),
+                List.of(),
+                usual.peerstoreFile(),
+                List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/1/p2p/" + B)));
+        fakes.services.put(
+                ClusterConfig.class,
+                stub(
+                        ClusterConfig.class,
+                        Map.of("settings", none -> withBootstrap, "joining", none -> config.joining())));
+        affiliations.put(B, NamedCluster.Affiliation.OTHER);
+        sync.refused = true;
+
+        join.start();
+        pass(2);
+
+        assertThat(join.waiting().orElseThrow())
+                .contains(B + " has another consensus.crdt.cluster_name")
+                .doesNotContain("founder");
     }
 }

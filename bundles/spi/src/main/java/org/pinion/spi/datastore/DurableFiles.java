@@ -16,6 +16,8 @@ package org.pinion.spi.datastore;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.io.SyncFailedException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -28,6 +30,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * File operations whose result survives a power loss once they return. A new or renamed file is durable only after both its
@@ -130,6 +133,29 @@ public final class DurableFiles {
             if (!Files.isDirectory(path)) {
                 throw e;
             }
+        }
+    }
+
+    /** Fsyncs the open file at a path. Unlike {@link java.io.FileDescriptor#sync}, it fails with the system's reason, for {@link IoCause}. */
+    public static void sync(RandomAccessFile file, Path path) throws IOException {
+        // Linux reports a failed write once to each descriptor that was open at the time.
+        try (AsynchronousFileChannel witness = openIfPossible(path)) {
+            try {
+                file.getFD().sync();
+            } catch (SyncFailedException withoutReason) {
+                if (witness != null) {
+                    witness.force(true);
+                }
+                throw withoutReason;
+            }
+        }
+    }
+
+    private static @Nullable AsynchronousFileChannel openIfPossible(Path path) {
+        try {
+            return AsynchronousFileChannel.open(path, StandardOpenOption.READ);
+        } catch (IOException costsOnlyTheReason) {
+            return null;
         }
     }
 

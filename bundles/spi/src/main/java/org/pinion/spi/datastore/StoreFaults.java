@@ -15,7 +15,6 @@ package org.pinion.spi.datastore;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
@@ -43,7 +42,8 @@ public final class StoreFaults {
         return unwritable.look(
                 failure == null
                         ? null
-                        : failure + "; check the disk. The datastore is reopened when that takes writes");
+                        : failure + "; " + IoCause.ofMessage(failure).advice()
+                                + ". The datastore is reopened when that takes writes");
     }
 
     /** The problem for a description of corrupt files; none if that is null. */
@@ -56,7 +56,6 @@ public final class StoreFaults {
 
     /** Whether the system has refused a write for lack of space or of quota. The launcher makes its messages English. */
     public static boolean isOutOfSpace(Throwable failure) {
-        String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-        return message.contains("no space left") || message.contains("quota exceeded");
+        return IoCause.of(failure).isOutOfSpace();
     }
 }

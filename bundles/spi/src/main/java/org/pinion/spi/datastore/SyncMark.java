@@ -76,7 +76,7 @@ public final class SyncMark implements AutoCloseable {
         try {
             file.write(encode(position));
             file.setLength(BYTES);
-            file.getFD().sync();
+            DurableFiles.sync(file, folder.resolve(FILE));
             StoreFolder.sync(folder);
             return new SyncMark(file, position);
         } catch (IOException e) {

@@ -16,10 +16,12 @@ package org.pinion.datastore.mvstore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Map;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.SFChunk;
 import org.h2.mvstore.SingleFileStore;
+import org.pinion.spi.datastore.DurableFiles;
 
 /**
  * The store's file, read and written in a way that an interrupt does not end. The engine uses a channel, which Java
@@ -101,7 +103,7 @@ final class SteadyFile extends SingleFileStore {
     @Override
     public void sync() {
         try {
-            file.getFD().sync();
+            DurableFiles.sync(file, Path.of(getFileName()));
         } catch (IOException e) {
             throw DataUtils.newMVStoreException(DataUtils.ERROR_WRITING_FAILED, "Syncing {0} failed", getFileName(), e);
         }

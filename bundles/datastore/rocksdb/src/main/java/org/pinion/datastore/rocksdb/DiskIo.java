@@ -88,7 +88,7 @@ final class DiskIo implements FileLayer {
             run(Access.WRITE, file, () -> {
                 try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
                     out.write(0);
-                    out.getFD().sync();
+                    DurableFiles.sync(out, file);
                 }
                 Files.delete(file);
             });

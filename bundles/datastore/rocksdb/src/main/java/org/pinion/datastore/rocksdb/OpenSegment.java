@@ -27,6 +27,7 @@ import org.pinion.datastore.rocksdb.FileLayer.Access;
 import org.pinion.datastore.rocksdb.SegmentFormat.Description;
 import org.pinion.datastore.rocksdb.SegmentFormat.Header;
 import org.pinion.datastore.rocksdb.SegmentWriter.Content;
+import org.pinion.spi.datastore.DurableFiles;
 
 /**
  * The file of a segment that is being appended to. It holds a descriptor only while it has unsynced bytes, so that an idle disk can be
@@ -142,7 +143,7 @@ final class OpenSegment {
         long written = length;
         if (out != null && written - flushed >= bytes) {
             try {
-                io.run(Access.SYNC, path, () -> out.getFD().sync());
+                io.run(Access.SYNC, path, () -> DurableFiles.sync(out, path));
                 flushed = written;
             } catch (IOException e) {
                 lost = e;

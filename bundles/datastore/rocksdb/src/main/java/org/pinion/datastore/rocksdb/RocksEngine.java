@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.IoCause;
 import org.pinion.spi.datastore.Space;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -128,6 +129,13 @@ final class RocksEngine implements AutoCloseable {
         try {
             RocksDB.loadLibrary();
         } catch (LinkageError | RuntimeException e) {
+            IoCause cause = IoCause.of(e);
+            if (cause != IoCause.OTHER) {
+                throw new ClusterException(
+                        ErrorCode.STORAGE,
+                        "cannot load the native library of RocksDB: " + e.getMessage() + "; " + cause.advice(),
+                        e);
+            }
             throw new ClusterException(
                     ErrorCode.STORAGE,
                     "no native library of RocksDB for " + System.getProperty("os.name") + " "

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.IoCause;
 import org.pinion.spi.datastore.Salvageable;
 import org.pinion.spi.datastore.StoreFaults;
 import org.rocksdb.RocksDBException;
@@ -36,7 +37,11 @@ final class RocksFailures {
                             + "; free some space or raise the quota, and retry",
                     failure);
         }
-        return storage(what + " the datastore in " + folder + " failed: " + failure.getMessage(), failure);
+        IoCause cause = IoCause.of(failure);
+        return storage(
+                what + " the datastore in " + folder + " failed: " + failure.getMessage()
+                        + (cause == IoCause.OTHER ? "" : "; " + cause.advice()),
+                failure);
     }
 
     /** A failure to read {@code key}, or unknown keys if it is null. */

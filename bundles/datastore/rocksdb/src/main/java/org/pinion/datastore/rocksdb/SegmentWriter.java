@@ -21,6 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.IoCause;
+import org.pinion.spi.datastore.StoreFaults;
 
 /**
  * Appends blocks to one segment at a time, across syncs, and goes on to another disk when one is full or fails. A segment of an
@@ -219,8 +221,11 @@ final class SegmentWriter {
         if (failure != null) {
             throw new ClusterException(
                     ErrorCode.STORAGE,
-                    "a disk failed before the last blocks were durable (" + failure.getMessage()
-                            + "); repeat the operation",
+                    StoreFaults.isOutOfSpace(failure)
+                            ? "disk full: the last blocks did not become durable (" + failure.getMessage() + "); "
+                                    + IoCause.of(failure).advice() + ", and repeat the operation"
+                            : "a disk failed before the last blocks were durable (" + failure.getMessage()
+                                    + "); repeat the operation",
                     failure);
         }
     }

@@ -30,11 +30,16 @@ final class NodeProblems {
     /** How long the node may be unreachable before that is reported; a relay may be found, or a router may restart. */
     private static final Duration UNREACHABLE_GRACE = Duration.ofMinutes(5);
 
+    /** Long enough for several attempts to connect. */
+    private static final Duration DIAL_GRACE = Duration.ofMinutes(2);
+
     private final @Nullable IpfsNetwork publicNetwork;
     private final NodeRoutingService routes;
     private final @Nullable BrowserAccess browsers;
     private final UnreplicatedPins unreplicated;
     private final LastingProblem unreachable;
+    private final LastingProblem isolated;
+    private final LastingProblem keyDiffers;
 
     /** {@code publicNetwork} is null for a private node, which nobody outside needs to reach. */
     NodeProblems(
@@ -48,6 +53,8 @@ final class NodeProblems {
         this.browsers = browsers;
         this.unreplicated = unreplicated;
         unreachable = new LastingProblem("ipfs-unreachable", UNREACHABLE_GRACE, executors);
+        isolated = new LastingProblem("ipfs-isolated", DIAL_GRACE, executors);
+        keyDiffers = new LastingProblem("ipfs-swarm-key-differs", Duration.ZERO, executors);
     }
 
     List<Problem> list(@Nullable NodeRepo repo) {
@@ -57,6 +64,15 @@ final class NodeProblems {
                         : publicNetwork
                                 .reach()
                                 .advice("the IPFS node", "ipfs_connector.embedded.announce_multiaddresses")));
+        String isolation = publicNetwork == null ? "" : publicNetwork.routing().isolation();
+        all.addAll(
+                isolated.look(
+                        isolation.isEmpty()
+                                ? null
+                                : isolation
+                                        + "; check its uplink and DNS, and routing_bootstrap and routing_endpoints in ipfs_connector.embedded"));
+        String mismatch = publicNetwork == null ? "" : publicNetwork.keyMismatch();
+        all.addAll(keyDiffers.look(mismatch.isEmpty() ? null : mismatch));
         all.addAll(routes.problems());
         all.addAll(browsers == null ? List.of() : browsers.problems());
         if (repo != null) {

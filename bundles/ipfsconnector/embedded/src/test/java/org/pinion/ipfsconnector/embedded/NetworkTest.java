@@ -58,6 +58,7 @@ import org.pinion.libp2p.api.ExchangeSettings;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.HostSettings;
+import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Routings;
 import org.pinion.spi.denylist.Denylist;
@@ -94,6 +95,10 @@ class NetworkTest {
     }
 
     private IpfsNetwork network() throws IOException {
+        return network(Map.of());
+    }
+
+    private IpfsNetwork network(Map<String, Object> settings) throws IOException {
         HttpServer router = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve(router, "providers", "Providers", providers);
         serve(router, "peers", "Peers", locations);
@@ -105,8 +110,9 @@ class NetworkTest {
         section.put(
                 "routing.endpoints",
                 new String[] {"http://127.0.0.1:" + router.getAddress().getPort()});
-        HostFactory hosts = settings -> {
-            Host host = load(HostFactory.class).open(settings);
+        section.putAll(settings);
+        HostFactory hosts = wanted -> {
+            Host host = load(HostFactory.class).open(wanted);
             nodeHosts.add(host);
             return host;
         };
@@ -257,5 +263,42 @@ class NetworkTest {
         providers.add(address(holder()));
 
         assertThat(network.want(CID, DEADLINE).join()).isEqualTo(DATA);
+    }
+
+    @Test
+    void aPeeringNodeWithAnotherSwarmKeyIsNamedWhenAFetchFails() throws Exception {
+        IpfsNetwork network = network(Map.of("routing", "none"));
+        Host stranger = load(HostFactory.class)
+                .open(HostSettings.of(PrivateKey.generate(KeyType.ED25519))
+                        .withSecret(NetworkSecret.ofHex("ab".repeat(32)))
+                        .withListen(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0"))));
+        opened.push(stranger);
+        opened.push(new PeeringJob(
+                network, List.of(address(stranger)), new Parts(new TestServices().context()), executors));
+
+        await("the dial has failed", () -> !network.keyMismatch().isEmpty());
+
+        assertThat(network.outcome(CID, CID)).contains("swarm key of " + stranger.id());
+    }
+
+    @Test
+    void aNodeThatReachesNoBootstrapPeerSaysWhy() throws Exception {
+        IpfsNetwork network = network(Map.of("routing", "dht", "routing.bootstrap", new String[] {
+            REFUSING.withPeerId(host().id()).toString()
+        }));
+
+        await("the dial has failed", () -> network.routing().isolation().contains("/tcp/1"));
+
+        assertThat(network.routing().isolation()).contains("reaches none of its 1 bootstrap peers");
+    }
+
+    @Test
+    void aNodeWithoutADhtIsIsolatedOnceItsRoutersHaveFailed() throws Exception {
+        IpfsNetwork network = network(Map.of("routing.endpoints", new String[] {"http://127.0.0.1:1"}));
+        assertThat(network.routing().isolation()).isEmpty();
+
+        assertThat(network.routing().findProviders(CID, 1, provider -> {})).failsWithin(DEADLINE);
+
+        assertThat(network.routing().isolation()).contains("127.0.0.1:1");
     }
 }

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -50,6 +51,7 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.HostSettings;
+import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.PublicNetwork;
@@ -70,6 +72,7 @@ import org.pinion.spi.ipfsconnector.MemberLinks;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeNetwork.Link;
 import org.pinion.spi.ipfsnode.NodeNetwork.Traffic;
+import org.pinion.toolkit.text.ReportTexts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,6 +107,7 @@ public final class IpfsNetwork implements AutoCloseable {
     private final MemberTunnels tunnels;
     private final boolean isPrivate;
     private final ProviderFinder finder;
+    private final Set<PeerId> peering = ConcurrentHashMap.newKeySet();
     private final Supplier<Denylist> denylist;
     private final @Nullable GatewayFetcher gateways;
 
@@ -298,7 +302,25 @@ public final class IpfsNetwork implements AutoCloseable {
 
     /** Describes the result of {@link #findProviders} for an error message; empty if there was no search. */
     public String outcome(Cid block, Cid root) {
-        return isPrivate ? PRIVATE : finder.outcome(root, block);
+        return isPrivate
+                ? PRIVATE
+                : List.of(finder.outcome(root, block), keyMismatch()).stream()
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; "));
+    }
+
+    /** Names the nodes of {@code peering} whose last dial has shown another swarm key; empty if there are none. */
+    public String keyMismatch() {
+        List<PeerId> refusing = peering.stream()
+                .filter(peer ->
+                        NetworkException.isSecretDiffers(host.lastFailure(peer).orElse(null)))
+                .sorted()
+                .toList();
+        return refusing.isEmpty()
+                ? ""
+                : "the swarm key of " + ReportTexts.firstOf(refusing, 3)
+                        + " in ipfs_connector.embedded.peering is not this node's;"
+                        + " give both the same swarm.key, or remove that entry";
     }
 
     public void haveNewBlock(Cid cid) {
@@ -426,6 +448,7 @@ public final class IpfsNetwork implements AutoCloseable {
 
     /** Protects the connections of a peer that the operator named, and asks it for blocks first, until the node stops. */
     void protect(PeerId peer) {
+        peering.add(peer);
         host.protect(peer);
         exchange.prefer(peer);
     }

@@ -119,6 +119,19 @@ public final class ContentRouting implements AutoCloseable {
         return dht != null && dht.peers().isEmpty();
     }
 
+    /** Why the node cannot find content: it has not joined its DHT, or has none and all its routers fail. Otherwise empty. */
+    public String isolation() {
+        if (joining != null) {
+            return joining.isolation();
+        }
+        return routers.isEmpty()
+                        || routers.stream()
+                                .anyMatch(router -> router.lastFailure().isEmpty())
+                ? ""
+                : "the last request to each of the IPFS node's routers has failed ("
+                        + routers.get(0).lastFailure() + ")";
+    }
+
     /** Whether provider records can be published, which requires the DHT. */
     public boolean canProvide() {
         return dht != null;

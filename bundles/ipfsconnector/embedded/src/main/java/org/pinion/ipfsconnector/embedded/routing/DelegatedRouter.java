@@ -60,6 +60,7 @@ final class DelegatedRouter {
     private final RouterBackoff providersBackoff;
     private final RouterBackoff peersBackoff;
     private final RouterBackoff ipnsBackoff;
+    private volatile String lastFailure = "";
 
     /**
      * Creates a client.
@@ -154,9 +155,11 @@ final class DelegatedRouter {
             try {
                 status = http.send(request, response -> read(response, reader));
             } catch (IOException e) {
+                lastFailure = endpoint + ": " + e.getMessage();
                 backoff.failed(begun);
                 throw e;
             }
+            lastFailure = "";
             backoff.succeeded();
             if (isRefusal(status)) {
                 throw new IOException("it responded with status " + status);
@@ -207,6 +210,11 @@ final class DelegatedRouter {
                                 isPrivateRouter || PublicNetwork.contains(address) || PublicNetwork.mayResolve(address))
                         .toList(),
                 provider.protocols());
+    }
+
+    /** Why the last request failed; empty if it did not. Thread-safe. */
+    String lastFailure() {
+        return lastFailure;
     }
 
     /** Aborts the running requests, which then fail. Thread-safe. */

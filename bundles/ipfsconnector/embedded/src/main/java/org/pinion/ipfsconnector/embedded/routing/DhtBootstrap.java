@@ -31,6 +31,7 @@ import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.PublicNetwork;
 import org.pinion.libp2p.api.Routing;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Lane;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,8 @@ final class DhtBootstrap implements AutoCloseable {
 
     private long attempts;
 
+    private volatile String lastFailure = "";
+
     DhtBootstrap(Host host, Routing dht, List<Multiaddr> addresses, Path backupFile, Lane lane) {
         this.host = host;
         this.dht = dht;
@@ -88,6 +91,15 @@ final class DhtBootstrap implements AutoCloseable {
             join();
         }
         lane.schedule(JOINS.after(attempts), this::check);
+    }
+
+    /** Why the DHT is not joined although there are bootstrap peers; empty if it is. Any thread. */
+    String isolation() {
+        return bootstrap.isEmpty() || joinedPeers() > 0
+                ? ""
+                : "the IPFS node reaches none of its " + bootstrap.size()
+                        + " bootstrap peers, and no peer that it knew earlier"
+                        + (lastFailure.isEmpty() ? "" : " (" + lastFailure + ")");
     }
 
     private long joinedPeers() {
@@ -130,6 +142,8 @@ final class DhtBootstrap implements AutoCloseable {
         return host.connect(peer, addresses)
                 .handle((connection, failure) -> {
                     if (failure != null) {
+                        lastFailure =
+                                String.valueOf(ClusterException.of(failure).getMessage());
                         LOG.debug("peer {} of the DHT not reached: {}", peer, failure.getMessage());
                     }
                     return failure == null;
