@@ -48,7 +48,6 @@ if [ -n "$program_is_peer" ]; then
     # and each thread the buffers that it reads into.
     # Netty's leak detection records a stack trace for a sample of the buffers; it is a tool for development.
     # A peer formats only in English, which needs no provider of locales; Jetty would list a thousand locales when it starts.
-    # shellcheck disable=SC2206 # options are separated by blanks
     program_jvm=(
         "${sizing[@]}" "${pages[@]}" -Xss512k -XX:+ExitOnOutOfMemoryError
         -XX:CompileCommand=quiet "${compiler[@]}"
@@ -58,7 +57,6 @@ if [ -n "$program_is_peer" ]; then
         # By default Java withholds the password in HTTPS_PROXY from the proxy.
         -Djdk.http.auth.tunneling.disabledSchemes=
         -Djava.awt.headless=true -Dfile.encoding=UTF-8 -Djava.locale.providers=SPI
-        ${PINION_JAVA_OPTS:-}
     )
     # A shell switches INT off for what a script starts with &. Java leaves it so, and no shell can switch it on again.
     if [ -n "$(trap -p INT)" ]; then

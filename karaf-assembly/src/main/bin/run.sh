@@ -39,10 +39,9 @@ if ! is_utf8; then
     done
 fi
 # Java tells a full disk from a broken one only by the system's message, so that has to be in English. LC_ALL would override it.
-if [ -n "${LC_ALL-}" ]; then
-    name=$LC_ALL
-    { unset "${!LC_@}" && export LANG="$name"; } 2>/dev/null
-fi
+# The other categories go too: if one of them names a locale that is not installed, Java loses them all, and the encoding with them.
+name=${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}
+{ unset "${!LC_@}" LANG && export LC_CTYPE="$name"; } 2>/dev/null
 export LC_MESSAGES=C
 for argument; do
     # In UTF-8 a dot matches no byte that is out of place.
@@ -108,6 +107,27 @@ archive=$cache/$base-commands.jsa
 [ -z "${program_is_peer:-}" ] || archive=$cache/$base-peer.jsa
 command=("$java")
 link=$cache/bin/$program
+
+# Java reads these two variables before its command line, so a built-in option would override the user's. It is left out instead.
+for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}; do
+    case $option in
+        -XX:+Use*GC) overridden='-XX:\+Use[A-Za-z0-9]+GC' ;;
+        # The sizes of a peer's heap follow from these options already.
+        -Xmx* | -XX:MaxHeapSize=* | -XX:MaxRAMPercentage=*) [ -z "${program_is_peer:-}" ] || continue; overridden='-Xm[xsn].*' ;;
+        -Xms*) [ -n "${program_is_peer:-}" ] && overridden='-Xms.*' || overridden='-Xm[xsn].*' ;;
+        -Xmn*) overridden='-Xmn.*|-XX:(Max)?NewSize=.*' ;;
+        -Xss*) overridden='-Xss.*' ;;
+        -XX:CompileCommand=*) continue ;;
+        -XX:[+-]*) overridden="-XX:[+-]${option:5}" ;;
+        -XX:*=* | -D*=*) overridden="${option%%=*}=.*" ;;
+        *) continue ;;
+    esac
+    for index in "${!program_jvm[@]}"; do
+        [[ ! ${program_jvm[index]} =~ ^($overridden)$ ]] || unset 'program_jvm[index]'
+    done
+done
+# shellcheck disable=SC2206 # options are separated by blanks
+[ -z "${program_is_peer:-}" ] || program_jvm+=(${PINION_JAVA_OPTS:-})
 
 # What the program asks for, and after it the user, comes last and wins. Without picocli.disable.closures picocli looks for
 # Groovy in every jar.

@@ -75,7 +75,7 @@ measure_machine() {
     done <"$1/proc/self/cgroup"
 }
 
-# Sets $heap and $collector if the operator has chosen them, and replaces or caps $cores and $memory.
+# Sets $heap, $heap_percent, $buffers and $collector if the operator has chosen them, and replaces or caps $cores and $memory.
 apply_settings() {
     local option cap
     for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${PINION_JAVA_OPTS:-}; do
@@ -85,6 +85,8 @@ apply_settings() {
             -XX:ActiveProcessorCount=[1-9]*) cores=${option#*=} ;;
             -XX:MaxRAM=*) parse_mebibytes memory "${option#*=}" || true ;;
             -XX:MaxHeapSize=*) parse_mebibytes heap "${option#*=}" || true ;;
+            -XX:MaxRAMPercentage=*) [[ ! $option =~ =0*([1-9][0-9]{0,2})(\.[0-9]*)?$ ]] || heap_percent=${BASH_REMATCH[1]} ;;
+            -XX:MaxDirectMemorySize=*) parse_mebibytes buffers "${option#*=}" || true ;;
             -Xmx*) parse_mebibytes heap "${option#-Xmx}" || true ;;
             -Xms*) parse_mebibytes initial_heap "${option#-Xms}" || true ;;
             -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC) collector=${option#-XX:+Use} ;;
@@ -107,12 +109,13 @@ size() {
 
 # size_peer [ROOT]
 size_peer() {
-    local cores memory heap='' initial_heap=0 collector='' base buffers files
+    local cores memory heap='' heap_percent='' initial_heap=0 collector='' buffers='' base files
     measure_machine "${1:-}"
     apply_settings
     if [ -z "$heap" ]; then
         # What the heap does not take serves reads as page cache.
         clamp heap 128 'memory / 3' 'memory / 16 + 1024 > 8192 ? 8192 : memory / 16 + 1024'
+        [ -z "$heap_percent" ] || heap=$((memory * heap_percent / 100))
         ((heap >= initial_heap)) || heap=$initial_heap
     fi
     if [ -z "$collector" ]; then
@@ -121,7 +124,7 @@ size_peer() {
         ((cores < 8 || heap < 1024)) || collector=ParallelGC
     fi
     clamp base 1 heap 256
-    clamp buffers 64 'heap / 2' 2048
+    [ -n "$buffers" ] || clamp buffers 64 'heap / 2' 2048
     sizing=("-XX:+Use$collector" "-Xms$((base * 3 / 8))m" "-Xmx${heap}m" "-XX:MaxDirectMemorySize=${buffers}m" -XX:MinHeapFreeRatio=25)
     case $collector in
         # Blocks in transit are large and short-lived, so a young generation that holds them spares full collections.

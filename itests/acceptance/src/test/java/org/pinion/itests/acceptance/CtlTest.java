@@ -287,4 +287,32 @@ class CtlTest {
         assertThat(Ctl.commands().stream().map(Command::path).filter(path -> !path.contains("-")))
                 .containsExactlyInAnyOrderElementsOf(run);
     }
+
+    @Test
+    void aLocaleThatIsMissingForAnotherCategoryCostsNoName() {
+        String script = """
+        name=$'caf\\303\\251'
+        env -u LC_ALL LANG=C.UTF-8 LC_PAPER=xx_XX.UTF-8 "$CTL" -l "$HOST" pin add --no-status --name $name bafkqaaa >/dev/null
+        "$CTL" -l "$HOST" pin ls bafkqaaa | grep -c $name
+        """;
+
+        assertThat(launch(script).expectSuccess()).isEqualToIgnoringWhitespace("1");
+    }
+
+    @Test
+    void theOptionsInJavasOwnVariableOverrideTheBuiltInOnes() {
+        String script = """
+        JAVA_TOOL_OPTIONS='-Xmx300m -XX:+UseParallelGC -XX:+PrintCommandLineFlags' "$CTL" --version
+        """;
+
+        assertThat(launch(script).expectSuccess()).contains("-XX:MaxHeapSize=" + (300 << 20), "+UseParallelGC");
+    }
+
+    private static Program.Result launch(String script) {
+        return Program.script(
+                Duration.ofMinutes(1),
+                Map.of("HOST", "/ip4/127.0.0.1/tcp/" + peer.apiPort(), "CTL", Program.named("ipfs-cluster-ctl")),
+                peer.folder(),
+                script);
+    }
 }

@@ -68,6 +68,8 @@ class SizingTest {
             ''     | ''                                         | 32 cores and 131072 MiB: ParallelGC, 8192    | 8 | 16
             ''     | -XX:ActiveProcessorCount=2 -XX:MaxRAM=768m | 2 cores and 768 MiB: SerialGC, 256 MiB      | 1 | 1
             ''     | -XX:ActiveProcessorCount=4 -XX:MaxRAM=8g   | 4 cores and 8192 MiB: SerialGC, 1536 MiB    | 2 | 2
+            4g     | -XX:MaxRAMPercentage=75.0                  | 32 cores and 4096 MiB: ParallelGC, 3072 MiB | 8 | 16
+            512m   | -XX:MaxDirectMemorySize=1g                 | 32 cores and 512 MiB: SerialGC, 170 MiB of heap, 1024 | 8 | 1
             512Mi  | ''                                         | 32 cores and 512 MiB: SerialGC, 170 MiB     | 8 | 1
             512m   | -Xms256m                                   | 32 cores and 512 MiB: SerialGC, 256 MiB     | 8 | 1
             1.5 GB | ''                                         | 32 cores and 1536 MiB: SerialGC, 512 MiB    | 8 | 16
