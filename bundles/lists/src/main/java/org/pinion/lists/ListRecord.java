@@ -13,10 +13,8 @@
  */
 package org.pinion.lists;
 
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -286,12 +284,7 @@ final class ListRecord {
         if (text.isEmpty() || text.startsWith(GO_ZERO_TIME) || text.equalsIgnoreCase("never")) {
             return null;
         }
-        try {
-            return OffsetDateTime.parse(text.strip().replaceFirst(" ", "T")).toInstant();
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException(
-                    "not an RFC 3339 time: " + ContentReferences.quote(text) + "; write it as 2030-12-31T23:59:00Z", e);
-        }
+        return ExpiryTime.parse(text);
     }
 
     private static Duration duration(String text) {

@@ -233,6 +233,15 @@ public final class PeerInitializer {
             throw bad("overwriting " + file + ": it exists; use --force, a copy is kept");
         }
         choose();
+        if (sections.containsKey(EMBEDDED)) {
+            // Only the file for Kubo has to be the reference's, which has an address that neither of them listens on.
+            get("cluster")
+                    .set(
+                            "listen_multiaddress",
+                            get("cluster").texts("listen_multiaddress").stream()
+                                    .filter(address -> !address.endsWith("/quic"))
+                                    .toList());
+        }
         if (Boolean.parseBoolean(options.environment().get("PINION_IPV6"))) {
             listenOnIpv6("cluster", "listen_multiaddress");
             listenOnIpv6(EMBEDDED, "listen_multiaddresses");

@@ -54,12 +54,17 @@ final class SwarmKeyFile {
         return HexFormat.of().formatHex(key);
     }
 
+    /** Kubo ignores what follows the key, such as a comment. */
+    private static String firstWord(String text) {
+        return text.strip().split("[\\s#]", 2)[0];
+    }
+
     private static byte[] decode(String encoding, String text) {
         try {
             return switch (encoding) {
-                case "base16" -> HexFormat.of().parseHex(text.strip());
-                case "base64" -> Base64.getDecoder().decode(text.strip());
-                default -> text.getBytes(StandardCharsets.ISO_8859_1);
+                case "base16" -> HexFormat.of().parseHex(firstWord(text));
+                case "base64" -> Base64.getDecoder().decode(firstWord(text));
+                default -> text.substring(0, Math.min(KEY_BYTES, text.length())).getBytes(StandardCharsets.ISO_8859_1);
             };
         } catch (IllegalArgumentException quotesTheKey) {
             return new byte[0];

@@ -159,6 +159,8 @@ class EmbeddedSwitchTest {
         for (String text : List.of(
                 "\ufeff" + head + "\r\n/base16/\r\n" + "4A".repeat(32) + "\r\n",
                 head + "\n/base64/\n" + "SkpK".repeat(10) + "Sko=\n",
+                head + "\n/base16/\n" + "4a".repeat(32) + "\n# the office\n",
+                head + "\n/bin/\n" + "J".repeat(32) + "\n",
                 head + "\n/bin/\n" + "J".repeat(32))) {
             assertThat(SwarmKeyFile.read(Files.writeString(kubo.resolve("swarm.key"), text)))
                     .isEqualTo("4a".repeat(32));

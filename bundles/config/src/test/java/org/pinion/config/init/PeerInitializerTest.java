@@ -388,7 +388,7 @@ class PeerInitializerTest {
         assertThat(((Map<?, ?>) api.get("ipfsproxy")).get("node_multiaddress"))
                 .isEqualTo(((Map<?, ?>) api.get("kuborpc")).get("listen_multiaddress"));
         assertThat(service())
-                .containsPattern("/ip4/0.0.0.0/udp/[0-9]+/quic\"")
+                .doesNotContain("/quic\"")
                 .containsPattern("/ip4/0.0.0.0/tcp/([0-9]+)\",\\s+\"/ip4/0.0.0.0/udp/\\1/quic-v1\"")
                 .doesNotContain("udp/9096", "udp/4001");
     }

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import org.pinion.common.LocalAddresses;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.PeerFolder;
@@ -57,8 +58,9 @@ final class RemoteListener {
             then.run();
             return opened;
         }
-        String listen = (outer.getHost().startsWith("[") ? "/ip6/::" : "/ip4/0.0.0.0") + "/tcp/"
-                + (outer.getPort() < 0 ? DEFAULT_PORT : outer.getPort());
+        String port = "/tcp/" + (outer.getPort() < 0 ? DEFAULT_PORT : outer.getPort());
+        String listen = "/ip4/0.0.0.0" + port
+                + (outer.getHost().startsWith("[") || LocalAddresses.hasIpv6() ? ",/ip6/::" + port : "");
         LiveConfig config = parts.of(LiveConfig.class).get();
         try {
             config.set(KEY, listen);

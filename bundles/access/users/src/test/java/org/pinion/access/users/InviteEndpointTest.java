@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.common.LocalAddresses;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.itests.testkit.OwnAuthority;
 import org.pinion.itests.testkit.fakes.TestFolder;
@@ -40,7 +41,8 @@ import org.pinion.spi.http.HttpSettings;
 
 @Tag("slow")
 class InviteEndpointTest {
-    private static final String LISTEN = "/ip4/0.0.0.0/tcp/9443";
+    private static final String IPV4 = "/ip4/0.0.0.0/tcp/9443";
+    private static final String LISTEN = LocalAddresses.hasIpv6() ? IPV4 + ",/ip6/::/tcp/9443" : IPV4;
 
     private final UsersPeer peer = new UsersPeer();
     private final Map<String, String> lastValues = new HashMap<>();
@@ -77,8 +79,7 @@ class InviteEndpointTest {
         }
         lastValues.put(operation, value);
         if (operation.equals("set") && value.equals(LISTEN)) {
-            HttpListening state =
-                    new HttpListening("restapi.remote", List.of(Multiaddr.parse(value)), Optional.empty());
+            HttpListening state = new HttpListening("restapi.remote", List.of(Multiaddr.parse(IPV4)), Optional.empty());
             peer.services.add(HttpListening.class, () -> state, Map.of("pinion.api", state.api()));
         }
         return "";

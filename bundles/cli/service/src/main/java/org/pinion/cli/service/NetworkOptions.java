@@ -13,12 +13,10 @@
  */
 package org.pinion.cli.service;
 
-import java.net.Inet6Address;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.LocalAddresses;
 import picocli.CommandLine.Option;
 
 /** The options of {@code init} that choose the networks of a new peer. */
@@ -60,17 +58,7 @@ final class NetworkOptions {
             environment.put(
                     "PINION_SWARM_KEY_FILE", Path.of(swarmKey).toAbsolutePath().toString());
         }
-        environment.putIfAbsent("PINION_IPV6", String.valueOf(hasIpv6()));
+        environment.putIfAbsent("PINION_IPV6", String.valueOf(LocalAddresses.hasIpv6()));
         return environment;
-    }
-
-    private static boolean hasIpv6() {
-        try {
-            return NetworkInterface.networkInterfaces()
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .anyMatch(ip -> ip instanceof Inet6Address && !ip.isLoopbackAddress() && !ip.isLinkLocalAddress());
-        } catch (SocketException noInterface) {
-            return false;
-        }
     }
 }

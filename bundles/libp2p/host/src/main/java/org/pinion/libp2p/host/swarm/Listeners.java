@@ -217,8 +217,8 @@ public final class Listeners {
         unbound.forEach(failure -> LOG.warn("not listening on {}", failure));
         for (Multiaddr address : unsupported) {
             if (address.has("quic")) {
-                // The default configuration of a cluster peer has such an address, so it is no reason for a warning.
-                LOG.info("not listening on {}: the draft version of QUIC is not supported", address);
+                // The reference's default configuration has such an address, and it does not listen on it either.
+                LOG.debug("not listening on {}: the draft version of QUIC is not supported", address);
             } else {
                 LOG.warn("not listening on {}: {}", address, UNSUPPORTED);
             }
