@@ -12,10 +12,10 @@
  * limitations under the License.
  */
 
-/* The Trash tab: the unpins that can be undone. */
+/* The Trash view: the unpins that can be undone. */
 
 import {get} from '../api.js';
-import {h} from '../dom.js';
+import {h, show} from '../dom.js';
 import {may} from '../identity.js';
 import {actions, incomplete, note, panel, table} from '../panel.js';
 import {bytes, moment, short} from '../text.js';
@@ -23,12 +23,9 @@ import {isOffered} from '../views.js';
 
 const MAX_ROWS = 200;
 
-/**
- * @param {import('../views.js').Context} context
- * @returns {HTMLElement[]}
- */
-export function trashTab({signal}) {
-  return [panel('Trash', signal, async (action) => {
+/** @param {import('../views.js').Context} context */
+export function trash({root, signal}) {
+  show(root, h('div', {class: 'title'}, h('h1', null, 'Trash')), panel('Unpinned content', signal, async (action) => {
     const {pins, more, peers} = await get('trash', {limit: MAX_ROWS}, signal);
     const silent = peers.filter((peer) => peer.error).map((peer) => peer.peername);
     const isOff = peers.every((peer) => peer.retention_seconds === 0);
@@ -48,5 +45,5 @@ export function trashTab({signal}) {
         needs: 'admin', method: 'DELETE', path: 'trash', done: 'The trash is empty', warning: 'These unpins can no longer be undone.',
       })),
     ];
-  })];
+  }));
 }

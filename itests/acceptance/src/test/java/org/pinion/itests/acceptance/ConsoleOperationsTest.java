@@ -172,7 +172,7 @@ class ConsoleOperationsTest {
             String trash = first.get("/trash").body();
             return new ObjectMapper().readTree(trash).at("/pins/0/holders").size() == 3 ? "" : trash;
         });
-        browser.open(first.apiPort(), "maintenance/trash");
+        browser.open(first.apiPort(), "trash");
     }
 
     @Test
@@ -293,7 +293,7 @@ class ConsoleOperationsTest {
         browser.awaitText("main", "repair.control");
         assertView("maintenance/placement", "it is offline");
         assertView("maintenance/failed", "Storage is full");
-        assertView("maintenance/trash", "no response from " + DOOMED);
+        assertView("trash", "no response from " + DOOMED);
         assertView("maintenance/scrub", "unknown");
         press("Start scrub");
         browser.awaitText(".toast.bad", DOOMED);

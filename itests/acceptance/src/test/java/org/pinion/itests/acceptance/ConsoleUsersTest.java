@@ -356,6 +356,7 @@ class ConsoleUsersTest {
         signIn(admin, "pins?owner=name:my-site@fay");
         browser.awaitText("table.pins", "v2, live");
         assertThat(shown(".version")).containsExactlyInAnyOrder("v1", "v2, live");
+        browser.find("table.pins .file-icon[data-file=directory]");
         browser.show("pins/" + browser.run("return document.querySelector('tr[data-cid]').dataset.cid"));
         browser.awaitText(".entries", "index.html");
         assertThat(shown(".entries").get(0)).contains(".well-known").doesNotContain(".env");

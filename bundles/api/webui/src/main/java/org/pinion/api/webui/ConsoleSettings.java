@@ -71,8 +71,8 @@ record ConsoleSettings(String gateway, Changes changes) {
                     case USERS ->
                         caller.isAuthenticated()
                                 ? ""
-                                : "Settings are read-only, because the REST API has no users. In service.json, set"
-                                        + " api.restapi.basic_auth_credentials, or set api.webui.change_settings to \"anyone\".";
+                                : "Settings are read-only, because the REST API has no users. Create an administrator's token"
+                                        + " under Users, or set api.webui.change_settings to \"anyone\" in service.json.";
                 });
     }
 }

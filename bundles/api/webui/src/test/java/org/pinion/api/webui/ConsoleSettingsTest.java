@@ -35,7 +35,7 @@ class ConsoleSettingsTest {
     void letsOnlyUsersChangeSettings() {
         ConsoleSettings settings = settings("users", "");
         assertThat(settings.rules(ADMIN).obstacle()).isEmpty();
-        assertThat(settings.rules(OPEN).obstacle()).contains("basic_auth_credentials");
+        assertThat(settings.rules(OPEN).obstacle()).contains("administrator's token");
         assertThatThrownBy(settings.rules(OPEN)::requireChanges).isInstanceOf(ClusterException.class);
     }
 

@@ -77,7 +77,7 @@ export class FileBrowser {
   holdBack(reason) {
     if (!this.#isOpen && this.#body.querySelector('.placeholder b')?.textContent !== reason) {
       show(this.#body, h('div', {class: 'placeholder'}, fileIcon('pin'), h('b', null, reason),
-          h('p', null, 'This peer can still search the IPFS network for the content.'), button('Try to read it', {icon: 'search', onclick: () => this.#load()})));
+          h('p', null, 'This peer can still ask the nodes that it is allowed to reach.'), button('Try to read it', {icon: 'search', onclick: () => this.#load()})));
     }
   }
 

@@ -102,7 +102,7 @@ function offerUndo(pins) {
     left.length > 0 ? offerUndo(left) : undoBar.hidden = true;
   }});
   undoBar.hidden = false;
-  show(undoBar, icon('trash'), h('span', {class: 'break'}, `Unpinned ${describePins(pins)}.`), undo, h('a', {href: '#/maintenance/trash'}, 'Open the trash'),
+  show(undoBar, icon('trash'), h('span', {class: 'break'}, `Unpinned ${describePins(pins)}.`), undo, h('a', {href: '#/trash'}, 'Open the trash'),
       button('Dismiss', {icon: 'close', only: true, kind: 'tiny', onclick: () => {
         undoBar.hidden = true;
       }}));

@@ -139,7 +139,7 @@ export function pin({root, signal, rest: [cid, ...path], query}) {
     title.textContent = current ? current.name || 'Unnamed' : (me.sees_all_pins ? 'Not in the pin set' : 'Not among your pins');
     document.title = `${title.textContent} · Pinion`;
     browser.setName(current?.name ?? '');
-    show(facts, current ? details(current, ownership) : h('p', {class: 'quiet'}, 'If you pin this CID, the cluster fetches its content from the IPFS network.'));
+    show(facts, current ? details(current, ownership) : h('p', {class: 'quiet'}, 'If you pin this CID, the cluster fetches its content from a node that it is allowed to reach.'));
     layout.hidden = false;
     pinIt.hidden = Boolean(current);
     actions.hidden = !current;

@@ -19,6 +19,7 @@ import {get} from './api.js';
 import {every, learnNames} from './cluster.js';
 import {button, h, icon, show} from './dom.js';
 import {fileIcon} from './file-types.js';
+import {showFolderIcons} from './folder-icons.js';
 import {conditions, contentPathIn, encodedPath} from './find.js';
 import {me} from './identity.js';
 import {eachItem, exportButton, importButton, inGroups, list} from './lists.js';
@@ -57,6 +58,8 @@ const COMPARATORS = {
 
 /** The id of the control that changed the address; the view is built anew then, and gives the focus back to it. */
 let lastControl = '';
+/** Rows get their icons one request at a time, beside the statuses. */
+let icons = Promise.resolve();
 
 /**
  * @param {{root: HTMLElement, signal: AbortSignal, query: URLSearchParams}} view
@@ -210,6 +213,7 @@ async function loadStatuses(rows, signal) {
     await eachItem('pins', {cids: cids.join(','), size: true}, signal, (pin) => byCid.has(pin.cid) && updateRow(byCid.get(pin.cid), pin))
         .catch(({message}) => cids.forEach((cid) => byCid.get(cid).querySelector('.waiting')?.replaceWith(h('span', {class: 'quiet', title: message}, 'unknown'))));
   }
+  icons = icons.then(() => showFolderIcons(rows, signal));
 }
 
 /**

@@ -19,7 +19,7 @@ import {button, confirm, dialog, h} from './dom.js';
 import {hasRole, may} from './identity.js';
 import {isVersion, ownerName, ownersOf} from './owners.js';
 import {count, describePins, plural} from './text.js';
-import {isOffered} from './views.js';
+import {isDeclared, isOffered} from './views.js';
 
 /** @typedef {import('./options.js').Pin} Pin */
 /** @typedef {import('./owners.js').Owner} Owner */
@@ -32,13 +32,14 @@ const CONSEQUENCES = {
   on: 'The content moves to the trash, so you can undo this.',
   off: 'The trash is off, so this cannot be undone: the next garbage collection deletes the content.',
   unknown: 'Not every peer has confirmed that its trash is on, so you may not be able to undo this.',
-  unavailable: 'You cannot undo this.',
+  restricted: 'If the cluster’s trash is on, an administrator can undo this for a while.',
+  unavailable: 'This cannot be undone, because the cluster has no trash.',
 };
 
 /** @returns {Promise<keyof CONSEQUENCES>} whether the peers keep unpinned content that the user may restore */
 async function trashState() {
-  if (!may('restore') || !isOffered('#/maintenance/trash')) {
-    return 'unavailable';
+  if (!may('restore') || !isOffered('#/trash')) {
+    return isDeclared('trash') ? 'restricted' : 'unavailable';
   }
   try {
     /** @type {{peers: {retention_seconds: number}[]}} */

@@ -80,7 +80,7 @@ function offeredAt(href) {
 }
 
 /**
- * @param {string} href such as `#/maintenance/trash`
+ * @param {string} href such as `#/maintenance/repair`
  * @returns {boolean} whether the peer has that view or tab, and the user may see it
  */
 export function isOffered(href) {
