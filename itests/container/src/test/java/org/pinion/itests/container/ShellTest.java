@@ -536,4 +536,19 @@ class ShellTest {
             channel.close();
         }
     }
+
+    @Test
+    void statusWithoutAScopeIsTheClustersAndClearingTheScreenIsNoChange() throws Exception {
+        assertThat(shell("status").expectSuccess()).contains(CID);
+
+        shell("clear").expectSuccess();
+        shell("log:clear").expectSuccess();
+
+        Await.until(
+                "the audit log has the change",
+                LIMIT,
+                () -> peer.get("/audit").body().contains("log:clear") ? "" : "not yet",
+                peer::log);
+        assertThat(peer.get("/audit").body()).doesNotContain("\"clear\"");
+    }
 }

@@ -65,6 +65,9 @@ public final class KarafCommandAudit implements CommandSessionListener {
             "log", Set.of("set", "clear"),
             "system", Set.of("shutdown", "start-level"));
 
+    /** Outside the subshell of their scope, these names mean the shell's own commands, which change nothing. */
+    private static final Map<String, String> SHADOWED = Map.of("clear", "log:", "watch", "bundle:");
+
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
 
     private final Parts parts;
@@ -132,6 +135,8 @@ public final class KarafCommandAudit implements CommandSessionListener {
         if (log != null) {
             entries(ShellUser.of(session.get(ShellUser.VARIABLE)), line.toString(), status).stream()
                     .filter(wanted)
+                    .filter(entry ->
+                            String.valueOf(session.get("SCOPE")).startsWith(SHADOWED.getOrDefault(entry.action(), "")))
                     .forEach(log::record);
         }
     }

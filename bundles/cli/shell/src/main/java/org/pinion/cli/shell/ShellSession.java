@@ -153,9 +153,14 @@ final class ShellSession {
         }
     }
 
+    /** Without a scope, {@code status} and {@code id} are the cluster's as in ctl, while {@code cat} and {@code ls} stay the shell's. */
+    private static String scopes(String karafs) {
+        return TextCommand.SCOPE + ":shell:" + CompletedCommand.SCOPE + ":" + karafs;
+    }
+
     private Session withOwnCommands(Session session) {
         session.put(ShellUser.VARIABLE, user);
-        session.put(Session.SCOPE, TextCommand.SCOPE + ":" + session.get(Session.SCOPE));
+        session.put(Session.SCOPE, scopes(String.valueOf(session.get(Session.SCOPE))));
         session.put(UnknownCommand.VARIABLE, new UnknownCommand());
         return session;
     }
