@@ -113,7 +113,7 @@ class AddAsKuboTest {
         if (ours.err().contains("as regular expressions")) {
             return false;
         }
-        words.add(1, "--only-hash");
+        words.add(1, "--pin=false");
         assertThat(ours.expectSuccess()).as("seed %d: %s", SEED, words).isEqualTo(ipfs(words));
         return true;
     }

@@ -81,7 +81,7 @@ final class IgnoreRules {
         }
         String name = rule.replaceFirst("^!?/?(\\*\\*/)?", "").replaceFirst("/\\*\\*$", "");
         // Kubo applies /** to what is below a name, and a name has nothing below it.
-        boolean isBelowTheRoot = rule.matches("!?/\\*\\*+");
+        boolean isBelowTheRoot = rule.matches("!?/\\*\\*");
         if (name.contains("/") || name.contains("?") || isBelowTheRoot) {
             ineffective.add(rule);
         }
@@ -91,8 +91,7 @@ final class IgnoreRules {
         for (Map.Entry<String, String> posix : POSIX_CLASSES.entrySet()) {
             name = name.replace(posix.getKey(), posix.getValue());
         }
-        if (SPECIAL_IN_KUBO.matcher(COMMON_SYNTAX.matcher(name).replaceAll("x")).find()
-                || !line.strip().equals(line.replaceAll("^ +| +$", ""))) {
+        if (differsInKubo(line, name)) {
             unlikeKubo.add(rule);
         }
         String glob = name.replaceAll("(?<!\\\\)[?{}]", "\\\\$0").replace("[^", "[!");
@@ -101,6 +100,18 @@ final class IgnoreRules {
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException("the rule " + rule + " is malformed: " + e.getDescription(), e);
         }
+    }
+
+    private static boolean differsInKubo(String line, String name) {
+        String rule = line.strip();
+        return name.isEmpty()
+                || SPECIAL_IN_KUBO
+                        .matcher(COMMON_SYNTAX.matcher(name).replaceAll("x"))
+                        .find()
+                // It lets these stars swallow the slash beside them.
+                || (name.contains("**") && rule.contains("/"))
+                // It trims only blanks.
+                || !rule.equals(line.replaceAll("^ +| +$", ""));
     }
 
     /** The rules that do not mean what they do to Git. */
