@@ -66,7 +66,7 @@ class ManualTest {
     }
 
     @Test
-    void onlyTheUpgradePageNamesCommits() {
+    void onlyThePagesOfUpgradesAndStorageFormatsNameCommits() {
         // Test data says which release wrote it.
         assertThat(ProjectFiles.PAGES.stream()
                         .filter(page -> !page.path().toString().contains("/src/test/"))
@@ -74,6 +74,7 @@ class ManualTest {
                                 COMMIT.matcher(page.text()).results().map(commit -> page + ": " + commit.group())))
                 .isNotEmpty()
                 .filteredOn(found -> !found.startsWith("docs/operate/upgrades.md"))
+                .filteredOn(found -> !found.startsWith("bundles/datastore/README.md"))
                 .isEmpty();
     }
 
