@@ -86,7 +86,7 @@ public record LocalFile(
         if (result < 0 && stat.isRegularFile() && hasChanged()) {
             throw new IOException(
                     file
-                            + " changed while it was being read, so nothing was pinned; add it again when it is complete, or pass --live");
+                            + " changed while it was being read, so nothing was pinned; add it again when it is complete, or use add --live");
         }
         return result;
     }

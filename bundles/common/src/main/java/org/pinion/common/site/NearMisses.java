@@ -31,8 +31,10 @@ import org.pinion.ipld.dag.path.IpfsPath;
  * and rule files, and links to files that the site has under another spelling. For one thread.
  */
 public final class NearMisses {
-    /** Beyond this many, files are not compared. */
-    private static final int MAX_PATHS = 100_000;
+    /** A site whose paths need more memory, at about 40,000 files, is not checked. */
+    private static final int MAX_BYTES = 12 << 20;
+
+    private static final int ENTRY_BYTES = 160;
 
     private static final int MAX_WARNINGS = 100;
     private static final Set<String> SPECIAL_IN_ROOT = Set.of(RedirectRules.FILE, HeaderRules.FILE, "404.html");
@@ -47,10 +49,15 @@ public final class NearMisses {
     private final Set<String> paths = new TreeSet<>();
     private final Map<String, String> byFoldedPath = new HashMap<>();
     private final Map<String, String> byMissingPath = new LinkedHashMap<>();
+    private long bytes;
 
     /** Takes the path of a file, link or folder of the site, without a leading slash. Returns whether it is a page that may have links. */
     public boolean add(String path) {
-        if (paths.size() >= MAX_PATHS) {
+        bytes += ENTRY_BYTES + 4L * path.length();
+        if (bytes > MAX_BYTES) {
+            // With a part of the paths, files that exist would count as missing.
+            paths.clear();
+            byFoldedPath.clear();
             return false;
         }
         paths.add(path);
@@ -61,7 +68,7 @@ public final class NearMisses {
     /** Checks the links of a page or style sheet, after all paths have been added. */
     public void checkLinks(String page, String text) {
         String folder = "/" + page.substring(0, page.lastIndexOf('/') + 1);
-        for (Matcher link = LINK.matcher(text); link.find() && paths.size() < MAX_PATHS; ) {
+        for (Matcher link = LINK.matcher(text); !paths.isEmpty() && link.find(); ) {
             String url = Stream.of(link.group(1), link.group(2), link.group(3))
                     .filter(Objects::nonNull)
                     .findFirst()

@@ -220,4 +220,13 @@ class SiteCheckTest extends NamesFixture {
                         "index.html=<a href=about <a href=https://example.org/About <a href=/api", "about.html=1"))
                 .doesNotContain("Warning");
     }
+
+    @Test
+    void aPageThatCannotBeReadCostsOnlyTheCheckOfItsLinks() throws IOException {
+        String text = "x".repeat(300_000);
+        Cid site = site("Index.html=" + text);
+        blocks.values().removeIf(block -> block.length > 200_000);
+
+        assertThat(first.publish("", "cid=" + site).toString()).contains("not used as the start page");
+    }
 }

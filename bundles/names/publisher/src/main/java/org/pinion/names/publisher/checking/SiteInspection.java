@@ -26,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.KuboApiException;
 import org.pinion.common.site.HeaderRules;
 import org.pinion.common.site.NearMisses;
 import org.pinion.common.site.RedirectRules;
@@ -39,6 +40,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.names.common.store.NameOptions;
+import org.pinion.spi.ClusterException;
 
 /** One walk over a directory that finds unusable rules, broken links, secrets and an empty build. For one thread. */
 final class SiteInspection implements SiteTree {
@@ -115,7 +117,7 @@ final class SiteInspection implements SiteTree {
         return new Report(List.copyOf(faults), faultCount, isComplete, isComplete && faultCount == 0 ? warning() : "");
     }
 
-    private String warning() throws IOException {
+    private void checkLinks() throws IOException {
         int left = MAX_BYTES_OF_PAGES;
         for (Map.Entry<String, Cid> page : pages.entrySet()) {
             if (left > 0 && hasTime.getAsBoolean() && isFile(page.getValue())) {
@@ -125,6 +127,14 @@ final class SiteInspection implements SiteTree {
                     nearMisses.checkLinks(page.getKey(), new String(text, StandardCharsets.UTF_8));
                 }
             }
+        }
+    }
+
+    private String warning() {
+        try {
+            checkLinks();
+        } catch (IOException | ClusterException | KuboApiException unreadablePage) {
+            // The links only lead to warnings, so a blocked or distant page must not prevent the switch.
         }
         List<String> all = nearMisses.warnings();
         return all.isEmpty()
