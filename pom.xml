@@ -198,6 +198,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
     <karaf.version>4.4.10</karaf.version>
+    <fuse.version>7.1.0</fuse.version>
     <mimedb.version>1.54.0</mimedb.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <msgpack.version>0.9.12</msgpack.version>

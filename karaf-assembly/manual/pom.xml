@@ -32,6 +32,11 @@
       <artifactId>commonmark-ext-heading-anchor</artifactId>
       <version>${commonmark.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>fuse.js</artifactId>
+      <version>${fuse.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -23,7 +23,7 @@ const SHARED = 'bundles/api/webui/src/main/resources/org/pinion/api/webui/pages'
 const UNRESOLVED = new Set([2304, 2305, 2307, 2459, 2552, 2724]);
 
 const exempt = new Set(readFileSync('etc/build/typecheck-exempt.txt', 'utf8').split(/\r?\n/).map((line) => resolve(line)));
-const all = () => ts.sys.readDirectory('.', ['.js'], ['**/target'], ['bundles/**/src/main/resources', 'itests/**/src/main/resources']);
+const all = () => ts.sys.readDirectory('.', ['.js'], ['**/target'], ['bundles/**/src/main/resources', 'itests/**/src/main/resources', 'karaf-assembly/**/src/main/resources']);
 const files = (process.argv.length > 2 ? process.argv.slice(2) : all()).map((file) => resolve(file));
 
 const program = ts.createProgram(files, {

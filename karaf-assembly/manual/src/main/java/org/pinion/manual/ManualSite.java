@@ -14,7 +14,6 @@
 package org.pinion.manual;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,9 +54,8 @@ public final class ManualSite {
         for (int i = 0; i < site.sources.size(); i++) {
             site.write(site.sources.get(i), folder);
         }
-        try (InputStream style = Objects.requireNonNull(ManualSite.class.getResourceAsStream(PageLayout.STYLESHEET))) {
-            Files.copy(style, folder.resolve(PageLayout.STYLESHEET));
-        }
+        Files.writeString(folder.resolve(SitePaths.of(SearchPage.SOURCE)), SearchPage.render(root, site.contents));
+        Assets.copyTo(folder);
         return List.copyOf(site.sources);
     }
 

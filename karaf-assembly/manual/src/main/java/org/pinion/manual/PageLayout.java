@@ -21,8 +21,6 @@ import org.pinion.manual.Page.Section;
 
 /** The HTML around the text of one page: its head and the navigation, which needs no script. */
 record PageLayout(Contents contents, Path source, List<Section> sections) {
-    static final String STYLESHEET = "manual.css";
-
     String around(String body) {
         String title = sections.isEmpty() ? source.toString() : sections.get(0).title();
         return """
@@ -36,7 +34,9 @@ record PageLayout(Contents contents, Path source, List<Section> sections) {
                 <link rel="stylesheet" href="%s">
                 </head>
                 <body>
-                <header>%s <a class="menu" href="#site.contents">Contents</a></header>
+                <header>%s
+                <form role="search" action="%s"><input type="search" name="q" placeholder="Search" aria-label="Search the manual"></form>
+                <a class="menu" href="#site.contents">Contents</a></header>
                 <main>
                 %s<footer>%s%s</footer>
                 </main>
@@ -46,8 +46,9 @@ record PageLayout(Contents contents, Path source, List<Section> sections) {
                 </html>
                 """.formatted(
                         escape(title),
-                        SitePaths.top(source) + STYLESHEET,
+                        SitePaths.top(source) + Assets.STYLESHEET,
                         link(Contents.INDEX, "Pinion manual", ""),
+                        SitePaths.url(source, SearchPage.SOURCE),
                         body,
                         neighbour(-1, "prev"),
                         neighbour(1, "next"),

@@ -13,6 +13,7 @@
  */
 package org.pinion.manual;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -80,7 +81,30 @@ class ManualSiteTest {
 
         assertThat(render("[samples](../../deploy) [outside](../../../outside.txt)"))
                 .contains("<p>samples (<code>deploy</code> in the sources)");
-        assertThat(folder.resolve("site").toFile().list()).containsOnly("index.html", "manual.css", "first", "second");
+        assertThat(folder.resolve("site").toFile().list())
+                .containsOnly("index.html", "search.html", "manual.css", "search.js", "fuse.min.js", "first", "second");
+    }
+
+    @Test
+    void theSearchHasEachSectionWithItsTablesAndCodeAsText() throws IOException {
+        String page = render("""
+                # One
+                See [that](../second/two.md), *first*
+                of all.
+                ## Run `rm <peer>`
+                | a | b |
+                |---|---|
+                | c | d |
+
+                    echo '</template>'
+                """);
+
+        assertThat(page).contains("action=\"../search.html\"");
+        assertThat(folder.resolve("site/search.html"))
+                .content(UTF_8)
+                .contains("\"first/one.html#one\">One</a> <small>First › One</small><p>See that, first of all.</p>")
+                .contains("#run-rm-peer\">Run rm &lt;peer&gt;</a>", "<p>a b c d echo '&lt;/template&gt;'</p>")
+                .contains("\"second/two.html#why\">Why</a> <small>Second › Two &amp; more</small>");
     }
 
     private String render(String firstPage) throws IOException {

@@ -136,7 +136,7 @@ public final class BillOfMaterials {
         throw new IllegalStateException(jar + " does not say what it is");
     }
 
-    /** Some bundles have libraries inside that are none themselves; their bnd.bnd says which. */
+    /** Adds the libraries that bundles embed, as their bnd.bnd lists them, and the one of the manual. */
     private void addLibrariesInside(Path project) throws IOException {
         String versions = Files.readString(project.resolve("pom.xml"));
         List<Path> descriptions;
@@ -146,14 +146,18 @@ public final class BillOfMaterials {
         for (Path description : descriptions) {
             Matcher inside = INSIDE.matcher(Files.readString(description));
             while (inside.find()) {
-                Matcher version = Pattern.compile("<" + Pattern.quote(inside.group(2)) + ">([^<]+)<")
-                        .matcher(versions);
-                if (!version.find()) {
-                    throw new IllegalStateException(description + ": pom.xml has no " + inside.group(2));
-                }
-                add(repository.named(inside.group(1), version.group(1)));
+                add(repository.named(inside.group(1), property(versions, inside.group(2))));
             }
         }
+        add(repository.named("fuse.js", property(versions, "fuse.version")));
+    }
+
+    private static String property(String pom, String name) {
+        Matcher value = Pattern.compile("<" + Pattern.quote(name) + ">([^<]+)<").matcher(pom);
+        if (!value.find()) {
+            throw new IllegalStateException("pom.xml has no property " + name);
+        }
+        return value.group(1);
     }
 
     private void addRuntime(Path runtime) throws IOException {
