@@ -52,8 +52,6 @@ import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.CopyCosts;
 import org.pinion.toolkit.internal.MemberState;
-import org.pinion.toolkit.internal.Members;
-import org.pinion.toolkit.internal.MembershipSnapshot;
 
 /** Chooses the peers for a pin: gathers the candidates and their metrics, and lets the allocator rank them. Any thread. */
 public final class PinAllocator implements Placement {
@@ -68,7 +66,6 @@ public final class PinAllocator implements Placement {
     private final ComponentSwaps swaps;
     private final FullPeers fullPeers;
     private final RuleLookup rules;
-    private final Part<Members> membership;
     private final Part<PinSizes> sizes;
     private final Part<PeerSpaces> spaces;
     private final Part<CopyCosts> costs;
@@ -92,7 +89,6 @@ public final class PinAllocator implements Placement {
         swaps = new ComponentSwaps(peer);
         fullPeers = new FullPeers(peer);
         rules = new RuleLookup(peer);
-        membership = peer.part(Members.class);
         sizes = peer.part(PinSizes.class);
         spaces = peer.part(PeerSpaces.class);
         costs = peer.part(CopyCosts.class);
@@ -269,14 +265,13 @@ public final class PinAllocator implements Placement {
     }
 
     private Candidates gather(Set<PeerId> avoid, ClusterSettings settings) {
-        Members known = membership.now();
-        MembershipSnapshot roles = known == null ? null : known.snapshot();
+        ClusterMembership roles = snapshots.snapshot();
         return new Candidates(
                 candidates(avoid, settings),
                 fullPeers.full(),
                 filters,
                 peer -> exclusion(peer, settings),
-                peer -> roles == null || roles.of(peer).counts());
+                peer -> roles.of(peer).counts());
     }
 
     /** The peers that may be allocated a pin now, with the metrics that the allocator needs. */
