@@ -32,7 +32,7 @@ import {isOffered} from './views.js';
 /** @type {Ownership} */
 export const OPERATOR_ONLY = {owners: [{kind: 'operator', label: '', protection: ''}], total: 1};
 
-const ICONS = new Map([['request', 'account'], ['version', 'names'], ['name', 'names'], ['follow', 'names']]);
+const ICONS = new Map([['request', 'account'], ['version', 'pins'], ['name', 'names'], ['follow', 'names']]);
 const MAX_CHOICES = 200;
 
 /**
