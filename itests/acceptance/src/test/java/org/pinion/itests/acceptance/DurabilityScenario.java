@@ -113,12 +113,14 @@ final class DurabilityScenario implements AutoCloseable {
         }
     }
 
-    private static void addDataDisks(ObjectNode json, Path peerFolder) {
-        ArrayNode disks = json.putObject("datastore").putObject("rocksdb").putArray("disks");
-        for (String name : List.of("disk-a", "disk-b")) {
-            assertThat(peerFolder.resolve(name).toFile().mkdirs()).isTrue();
-            disks.add(peerFolder.resolve(name).toString());
+    static List<Path> addDataDisks(ObjectNode json, Path peerFolder) {
+        ArrayNode setting = json.putObject("datastore").putObject("rocksdb").putArray("disks");
+        List<Path> disks = List.of(peerFolder.resolve("disk-a"), peerFolder.resolve("disk-b"));
+        for (Path disk : disks) {
+            assertThat(disk.toFile().mkdirs()).isTrue();
+            setting.add(disk.toString());
         }
+        return disks;
     }
 
     private DurabilityScenario(ContentCluster cluster, Random random, Path folder) {

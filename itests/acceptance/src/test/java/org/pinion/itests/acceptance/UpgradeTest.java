@@ -16,6 +16,7 @@ package org.pinion.itests.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -40,6 +42,7 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /**
  * The peers of a cluster are replaced by a newer version, one after the other, while clients go on pinning. They keep their users,
@@ -68,24 +71,50 @@ class UpgradeTest {
             matches = "true",
             disabledReason = "takes a minute: ./pinion test --long")
     void fromThisVersionToItself() throws Exception {
-        upgradeFrom(Program.distribution(), false);
+        upgradeFrom(Program.distribution(), false, (json, peerFolder) -> {});
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
     void fromAnEarlierVersion(String consensus) throws Exception {
-        String earlier = System.getenv(EARLIER);
-        assumeTrue(earlier != null, EARLIER + " names no earlier distribution");
-        upgradeFrom(Path.of(earlier), consensus.equals("raft"));
+        upgradeFrom(earlier(), consensus.equals("raft"), (json, peerFolder) -> {});
     }
 
-    private void upgradeFrom(Path earlier, boolean raft) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
+    @EnabledIfSystemProperty(
+            named = "pinion.long",
+            matches = "true",
+            disabledReason = "takes two minutes: ./pinion test --long")
+    void aPrivateClusterKeepsItsContentAndGetsPrivacyMarksOnItsDataDisks(String consensus) throws Exception {
+        List<Path> disks = new ArrayList<>();
+
+        upgradeFrom(earlier(), consensus.equals("raft"), (json, peerFolder) -> {
+            json.withObject("/cluster").put("private", true);
+            disks.addAll(DurabilityScenario.addDataDisks(json, peerFolder));
+        });
+
+        assertThat(disks)
+                .isNotEmpty()
+                .allSatisfy(disk -> assertThat(disk).isDirectoryRecursivelyContaining("glob:**/" + PrivacyMarks.FILE));
+    }
+
+    private static Path earlier() {
+        String earlier = System.getenv(EARLIER);
+        assumeTrue(earlier != null, EARLIER + " names no earlier distribution");
+        return Path.of(earlier);
+    }
+
+    /** {@code settings} changes the service.json of each peer, and gets that peer's folder. */
+    private void upgradeFrom(Path earlier, boolean raft, BiConsumer<ObjectNode, Path> settings) throws Exception {
         List<TestPeer> peers = new ArrayList<>();
         // Raft needs two peers for a quorum while the third restarts.
         for (int i = 0; i < (raft ? 3 : 2); i++) {
-            peers.add(new TestPeer("peer" + i, folder.resolve("peer" + i))
-                    .of(earlier)
-                    .init(TestCluster.SECRET, TeamContent::configure));
+            Path peerFolder = folder.resolve("peer" + i);
+            peers.add(new TestPeer("peer" + i, peerFolder).of(earlier).init(TestCluster.SECRET, json -> {
+                TeamContent.configure(json);
+                settings.accept(json, peerFolder);
+            }));
         }
         // The lowest ID runs the shared jobs. It is upgraded first under CRDT and last under Raft.
         Comparator<TestPeer> byId = Comparator.comparing(peer -> PeerId.parse(peer.id()));
