@@ -13,7 +13,7 @@
  */
 /** How a site is read: its pages, symbolic links and redirect rules. The gateway and the check before a publish share it. */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package org.pinion.common.site;
 
