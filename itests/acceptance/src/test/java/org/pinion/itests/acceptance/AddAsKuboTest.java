@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ class AddAsKuboTest {
         assumeTrue(found.isPresent(), "needs Kubo: KUBO_BIN names it");
         kubo = found.get();
         peer = single.reset(json -> {});
-        ipfs(List.of("init", "--profile", "test"));
+        ipfs(List.of("init", "--profile", "test")).expectSuccess();
         Path sub = Files.createDirectories(folder.resolve("tree/sub/empty")).getParent();
         for (String name : NAMES) {
             Files.writeString(sub.resolve(name), name);
@@ -92,10 +93,11 @@ class AddAsKuboTest {
         Files.createSymbolicLink(folder.resolve("to-folder"), Path.of("tree/sub"));
     }
 
-    private static String ipfs(List<String> words) {
-        return ForeignProcess.run(
-                folder,
+    private static Program.Result ipfs(List<String> words) {
+        return Program.run(
                 Map.of("IPFS_PATH", folder.resolve("repo").toString(), "IPFS_TELEMETRY", "off"),
+                folder,
+                InputStream.nullInputStream(),
                 Stream.concat(Stream.of(kubo.toString(), "--offline"), words.stream())
                         .toList());
     }
@@ -114,12 +116,18 @@ class AddAsKuboTest {
             return false;
         }
         words.add(1, "--pin=false");
-        assertThat(ours.expectSuccess()).as("seed %d: %s", SEED, words).isEqualTo(ipfs(words));
+        Program.Result theirs = ipfs(words);
+        if (theirs.err().contains("raw-leaves can't be used")) {
+            assertThat(ours.exitCode()).as("seed %d: %s", SEED, words).isEqualTo(1);
+            assertThat(ours.err()).contains("a raw leaf has no place");
+        } else {
+            assertThat(ours.expectSuccess()).as("seed %d: %s", SEED, words).isEqualTo(theirs.expectSuccess());
+        }
         return true;
     }
 
     @Test
-    void optionsGiveTheSameCid() {
+    void optionsGiveTheSameCidOrTheSameRefusal() {
         assertThat(assertSameCid(List.of("-w", "--dereference-args"), "to-file"))
                 .isTrue();
         for (int round = 0; round < ROUNDS; round++) {
