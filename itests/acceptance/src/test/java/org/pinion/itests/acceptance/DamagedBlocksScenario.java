@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -44,6 +45,7 @@ import org.pinion.itests.testkit.TestPeer;
 final class DamagedBlocksScenario {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int MIB = 1 << 20;
+    private static final int CHUNK = 256 << 10;
 
     private final Path folder;
     private final TestCluster cluster;
@@ -64,7 +66,10 @@ final class DamagedBlocksScenario {
 
     void flippedBitsInAPackAndABlobAreRepairedByWhoeverFindsThem() throws Exception {
         byte[] content = random(1, 12 * MIB);
+        // Only the blocks of a small add become blobs. The whole file shares them with its beginning.
+        String beginning = add(Arrays.copyOf(content, 3 * CHUNK));
         String cid = add(content);
+        rocks.ctl("pin", "rm", "--wait", beginning).expectSuccess();
         flushMemtables();
         Await.until(
                 "the nodes are connected",
@@ -73,13 +78,13 @@ final class DamagedBlocksScenario {
                 cluster::logs);
 
         flip(rocks, "packs", content, 11 * MIB);
-        flip(rocks, ".blob", content, MIB);
+        flip(rocks, ".blob", content, CHUNK);
         assertThat(download(cid)).isEqualTo(content);
         awaitRepair(cid);
 
         // these blocks lie elsewhere in the files than the ones that were replaced
         flip(rocks, "packs", content, 10 * MIB);
-        flip(rocks, ".blob", content, 2 * MIB);
+        flip(rocks, ".blob", content, 2 * CHUNK);
         assertThat(rpc("repo/verify")).containsPattern("(?s)was corrupt.*was corrupt.*pin " + cid + " is incomplete");
         awaitRepair(cid);
 
