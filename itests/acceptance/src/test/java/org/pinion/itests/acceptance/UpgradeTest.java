@@ -113,6 +113,9 @@ class UpgradeTest {
             Path peerFolder = folder.resolve("peer" + i);
             peers.add(new TestPeer("peer" + i, peerFolder).of(earlier).init(TestCluster.SECRET, json -> {
                 TeamContent.configure(json);
+                if (raft) {
+                    RaftPeers.underRaft(json);
+                }
                 settings.accept(json, peerFolder);
             }));
         }
@@ -120,7 +123,6 @@ class UpgradeTest {
         Comparator<TestPeer> byId = Comparator.comparing(peer -> PeerId.parse(peer.id()));
         peers.sort(raft ? byId.reversed() : byId);
         if (raft) {
-            peers.forEach(peer -> peer.changeConfiguration(RaftPeers::underRaft));
             RaftPeers.setInitialPeerset(peers);
         }
         try (TestCluster cluster = TestCluster.of(peers)) {
