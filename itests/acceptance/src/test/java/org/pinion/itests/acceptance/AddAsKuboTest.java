@@ -106,7 +106,7 @@ class AddAsKuboTest {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** Returns false, and compares nothing, if ours warns that Kubo differs. */
+    /** Returns false, and compares nothing, if ours warns that Kubo reads an ignore rule differently. */
     private static boolean assertSameCid(List<String> options, String path) {
         List<String> words = new ArrayList<>(List.of("add", "-Q", "-r"));
         words.addAll(options);
@@ -116,6 +116,10 @@ class AddAsKuboTest {
             return false;
         }
         words.add(1, "--pin=false");
+        if (ours.err().contains("--raw-leaves=false has no effect")) {
+            assertThat(options).containsAnyOf("--cid-version=1", "--hash=blake2b-256");
+            words.set(words.indexOf("--raw-leaves=false"), "--raw-leaves");
+        }
         Program.Result theirs = ipfs(words);
         if (theirs.err().contains("raw-leaves can't be used")) {
             assertThat(ours.exitCode()).as("seed %d: %s", SEED, words).isEqualTo(1);

@@ -286,6 +286,10 @@ final class AddCommand {
             known("format", List.of("unixfs", "car"));
             known("layout", List.of("", "balanced", "trickle"));
         }
+        if (params.rawLeaves() && call.given("raw-leaves") && !call.flag("raw-leaves")) {
+            call.note("warning: --raw-leaves=false has no effect with CID version 1 or --nocopy, as in IPFS Cluster,"
+                    + " so the CIDs can differ from those of ipfs add");
+        }
     }
 
     private void known(String option, List<String> words) {
