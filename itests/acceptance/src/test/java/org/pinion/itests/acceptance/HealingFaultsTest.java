@@ -126,30 +126,18 @@ class HealingFaultsTest {
         add(first, 2, leaving, cluster.peer(2));
         add(cluster.peer(2), 2, leaving, first);
 
-        links.allow((from, to) -> !to.endsWith(IPFS) || isOneSide(Set.of(leaving), from, to));
-        drain(leaving);
-        await(
-                "a move has begun",
-                () -> ContentCluster.allocations(first, onlyCopy).size() == 2 ? "" : "not yet");
-
-        await("every possible target has failed", () -> {
-            String logs = cluster.logs();
-            return cluster.peers().stream()
-                            .filter(peer -> !peer.equals(leaving))
-                            .allMatch(peer -> logs.contains(onlyCopy.cid() + " did not arrive at " + peer.name()))
-                    ? ""
-                    : "not yet";
-        });
-
+        // The cluster's links are cut too, because blocks would otherwise take a tunnel through them.
         links.allow((from, to) -> isOneSide(Set.of(leaving), from, to));
+        drain(leaving);
         awaitPing(first, leaving, false);
         awaitPing(leaving, first, false);
         assertNeeded(leaving, onlyCopy);
 
-        links.allow((from, to) -> isOneSide(Set.of(first, cluster.peer(3)), from, to)
-                && (!to.endsWith(IPFS) || isOneSide(Set.of(leaving), from, to)));
+        links.allow((from, to) -> isOneSide(Set.of(first, cluster.peer(3)), from, to));
         awaitPing(first, cluster.peer(2), false);
-        assertNeeded(leaving, onlyCopy);
+        cluster.collectGarbage();
+        assertThat(cluster.holders(onlyCopy)).as(cluster::logs).isNotEmpty().isSubsetOf(leaving, cluster.peer(2));
+        assertThat(first.get("/repair").body()).as(cluster::logs).doesNotContain("\"safe_to_remove\":true");
 
         links.allow((from, to) -> true);
         finishDrain(leaving);
@@ -192,7 +180,7 @@ class HealingFaultsTest {
         awaitSafe(leaving);
         assertThat(first.get("/allocations?filter=shard-pin").body()).doesNotContain(leaving.id());
         cluster.collectGarbage();
-        links.allow((from, to) -> !to.endsWith(IPFS) || isOneSide(Set.of(leaving), from, to));
+        links.allow((from, to) -> isOneSide(Set.of(leaving), from, to));
         assertThat(Arrays.equals(cluster.rpc(first, "cat?arg=" + root), bytes))
                 .as(cluster::logs)
                 .isTrue();
