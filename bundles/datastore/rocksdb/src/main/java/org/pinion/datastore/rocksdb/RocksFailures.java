@@ -37,6 +37,13 @@ final class RocksFailures {
                             + "; free some space or raise the quota, and retry",
                     failure);
         }
+        // The Java binding has no code for a compaction that the engine refuses because it would not fit.
+        if (status != null && status.getCode() == Status.Code.Undefined && what.equals("compacting")) {
+            return storage(
+                    "compacting the datastore in " + folder + " needs more room than its disk has;"
+                            + " remove other files from this disk, or enlarge it, and retry",
+                    failure);
+        }
         IoCause cause = IoCause.of(failure);
         return storage(
                 what + " the datastore in " + folder + " failed: " + failure.getMessage()
