@@ -33,6 +33,7 @@ public final class MemoryStore implements Datastore {
     private final List<WriteBatch.Change> unlogged = new ArrayList<>();
 
     volatile boolean refusesUnlogged;
+    public volatile long availableBytes = Long.MAX_VALUE;
 
     public MemoryStore() {
         for (Space space : Space.values()) {
@@ -45,6 +46,11 @@ public final class MemoryStore implements Datastore {
         return spaces.get(Space.NODE).keySet().stream()
                 .filter(key -> key[0] == prefix)
                 .count();
+    }
+
+    @Override
+    public long availableBytes() {
+        return availableBytes;
     }
 
     @Override

@@ -163,7 +163,7 @@ public final class GarbageCollector implements Cursor<Removed> {
                 throw refused;
             }
             // removals take space themselves until a compaction has applied them
-            store.datastore().compact(Space.NODE);
+            GcCompaction.compactIndexIfItFits(store.datastore());
             store.datastore().compact(Space.BLOCKS);
             return store.sweep(unmarked, filter);
         }

@@ -14,14 +14,20 @@
 package org.pinion.ipfsconnector.embedded.gc;
 
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the datastore after a collection. A compaction rewrites all small blocks, however few were removed, so it
  * waits until it frees enough or the disk needs the space.
  */
 final class GcCompaction {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
+
     /** The datastore keeps larger blocks in files that it rewrites only if they contain much garbage. */
     private static final long MAX_ROW_BYTES = 4096;
 
@@ -38,11 +44,23 @@ final class GcCompaction {
         // A full disk is compacted even if nothing was removed, because an earlier collection may have been
         // interrupted.
         if (available == 0) {
-            datastore.compact(Space.NODE);
+            compactIndexIfItFits(datastore);
         }
         if (available == 0 || isWorthwhile(removed, store.bytes(), store.count(), available)) {
             datastore.compact(Space.BLOCKS);
             store.garbage().compacted(removed);
+        }
+    }
+
+    /** The index can be larger than the free space, and must not keep the blocks from being compacted, which makes room for it. */
+    static void compactIndexIfItFits(Datastore datastore) {
+        try {
+            datastore.compact(Space.NODE);
+        } catch (ClusterException failed) {
+            if (failed.code() != ErrorCode.STORAGE) {
+                throw failed;
+            }
+            LOG.info("garbage collection: the index is compacted later: {}", failed.getMessage());
         }
     }
 

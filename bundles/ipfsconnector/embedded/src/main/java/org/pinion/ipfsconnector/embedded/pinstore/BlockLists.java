@@ -14,7 +14,9 @@
 package org.pinion.ipfsconnector.embedded.pinstore;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,12 +33,15 @@ import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.flow.Cursor;
 
 /**
  * Writes, reads and deletes the block lists of pins and subtrees, and with them the rows that lead from a block to its lists. The head of a
@@ -44,6 +49,7 @@ import org.pinion.spi.datastore.WriteBatch;
  */
 final class BlockLists {
     static final int PAGE_BLOCKS = 1024;
+    private static final int MAX_HEADLESS_LISTS = 100_000;
 
     private final Datastore datastore;
     private final Runnable onOrphan;
@@ -244,8 +250,14 @@ final class BlockLists {
         return batch.delete(Space.NODE, key);
     }
 
-    /** Deletes the list of a subtree in one write, which has only deletions so that it works on a full disk. */
+    /**
+     * Deletes the list of a subtree in one write. A full disk needs its reserve to delete the blocks, so there the rows of the blocks are left to
+     * {@link #deleteOrphans}.
+     */
     void deleteSubtree(Cid root, ListHead head) {
+        if (datastore.availableBytes() == 0 && deleteOnlyHead(root, head)) {
+            return;
+        }
         WriteBatch batch = stageDeletions(new WriteBatch(), NodeIndexRows.subtree(root), head);
         if (head.pages() > 0) {
             NodeIndexRows.scan(datastore, NodeIndexRows.pages(head.id()), () -> {})
@@ -254,22 +266,86 @@ final class BlockLists {
         datastore.write(batch, Durability.LATER);
     }
 
+    private boolean deleteOnlyHead(Cid root, ListHead head) {
+        try {
+            datastore.write(
+                    new WriteBatch(Purpose.MAKING_ROOM)
+                            .delete(Space.NODE, NodeIndexRows.subtree(root))
+                            .put(Space.NODE, NodeIndexRows.orphan(head.id()), NodeIndexRows.HEAD_DELETED),
+                    Durability.LATER);
+        } catch (ClusterException refused) {
+            if (refused.code() != ErrorCode.STORAGE) {
+                throw refused;
+            }
+            // A write that has only deletions may go further into the reserve.
+            return false;
+        }
+        onOrphan.run();
+        return true;
+    }
+
     boolean hasOrphans() {
         return !NodeIndexRows.scan(datastore, NodeIndexRows.ORPHANS, () -> {})
                 .take(1)
                 .isEmpty();
     }
 
-    /** Deletes the pages of removed pins and abandoned drafts. An exception from {@code check} ends that. */
-    void deleteOrphans(Runnable check) {
+    /**
+     * Deletes the rows of removed pins and subtrees, and of abandoned drafts. An exception from {@code check} ends that.
+     *
+     * @return false if some remain for a later call, because the disk is full or they are many
+     */
+    boolean deleteOrphans(Runnable check) {
+        Set<Long> headless = new HashSet<>();
         NodeIndexRows.scan(datastore, NodeIndexRows.ORPHANS, () -> {}).forEach(row -> {
             long id = NodeIndexRows.idOfOrphan(row.key());
-            // In this order, because a draft may have become a pin's list since the scan began.
-            if (!drafts.contains(id) && datastore.contains(Space.NODE, row.key())) {
-                deletePages(id, check);
-                datastore.write(new WriteBatch().delete(Space.NODE, row.key()), Durability.LATER);
+            if (Arrays.equals(row.value(), NodeIndexRows.HEAD_DELETED)) {
+                if (headless.size() < MAX_HEADLESS_LISTS) {
+                    headless.add(id);
+                }
+            } else if (!drafts.contains(id) && datastore.contains(Space.NODE, row.key())) {
+                // In this order, because a draft may have become a pin's list since the scan began.
+                deleteOrphan(id, check);
             }
         });
+        if (!headless.isEmpty() && !deleteMembers(headless, check)) {
+            return false;
+        }
+        headless.forEach(id -> deleteOrphan(id, check));
+        return headless.size() < MAX_HEADLESS_LISTS;
+    }
+
+    private void deleteOrphan(long id, Runnable check) {
+        deletePages(id, check);
+        datastore.write(new WriteBatch().delete(Space.NODE, NodeIndexRows.orphan(id)), Durability.LATER);
+    }
+
+    /** Scans the rows of all blocks, because only the heads named those of these lists. Returns false if the disk is full. */
+    private boolean deleteMembers(Set<Long> ids, Runnable check) {
+        try (Cursor<Datastore.Row> members = NodeIndexRows.scan(datastore, NodeIndexRows.MEMBERS, () -> {})) {
+            while (datastore.availableBytes() > 0) {
+                check.run();
+                WriteBatch batch = new WriteBatch();
+                for (int i = 0; i < PAGE_BLOCKS; i++) {
+                    Datastore.Row row = members.next();
+                    if (row == null) {
+                        writeUnlessEmpty(batch);
+                        return true;
+                    }
+                    if (ids.contains(NodeIndexRows.idOfMember(row.key()))) {
+                        batch.delete(Space.NODE, row.key());
+                    }
+                }
+                writeUnlessEmpty(batch);
+            }
+            return false;
+        }
+    }
+
+    private void writeUnlessEmpty(WriteBatch batch) {
+        if (!batch.changes().isEmpty()) {
+            datastore.write(batch, Durability.LATER);
+        }
     }
 
     void deletePages(long id, Runnable check) {

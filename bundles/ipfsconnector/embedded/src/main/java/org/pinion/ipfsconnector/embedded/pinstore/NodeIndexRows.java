@@ -42,6 +42,7 @@ import org.pinion.spi.flow.Cursor;
  * m j &lt;id&gt; &lt;page&gt;              = CIDs             a full page of a list
  * m i &lt;multihash&gt; &lt;codec&gt; &lt;id&gt; = depth CID        a block of that list, and its pin or, with depth -2, its subtree
  * m u &lt;id&gt;                     =                  a list with pages but without a pin: unfinished, or being deleted
+ * m u &lt;id&gt;                     = 1                the list of a subtree whose head a full disk has deleted before its other rows
  * m y &lt;CID&gt;                    =                  a pin whose blocks could not be listed yet
  * </pre>
  */
@@ -49,8 +50,12 @@ final class NodeIndexRows {
     static final byte[] FLAT_STATE = {NodeRows.INDEX};
     static final byte[] STATE = {NodeRows.INDEX, 0};
     static final byte[] SUBTREES = {NodeRows.INDEX, 't'};
+    static final byte[] MEMBERS = {NodeRows.INDEX, 'i'};
     static final byte[] ORPHANS = {NodeRows.INDEX, 'u'};
     static final byte[] UNLISTED = {NodeRows.INDEX, 'y'};
+
+    /** The value of an orphan's row if its pages do not name all its blocks. */
+    static final byte[] HEAD_DELETED = {1};
 
     /** The depth that marks the owner of a list as a subtree instead of a pin. */
     static final int SUBTREE_DEPTH = -2;
@@ -140,6 +145,10 @@ final class NodeIndexRows {
 
     static Multihash hashOfMember(byte[] key) {
         return Multihash.read(ByteBuffer.wrap(key).position(PREFIX_BYTES));
+    }
+
+    static long idOfMember(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
     }
 
     static byte[] orphan(long id) {

@@ -40,6 +40,7 @@ public final class PinIndexer {
     private static final int STEP_SIZE = 4096;
 
     private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(2), Duration.ofHours(1));
+    private static final Duration FULL_DISK_RETRY = Duration.ofMinutes(1);
 
     private final Blockstore blocks;
     private final PinStore pins;
@@ -87,7 +88,7 @@ public final class PinIndexer {
 
     /** Does the next piece of work. An exception from {@code check}, which runs often, ends it. */
     public Next step(Runnable check) {
-        pins.lists().deleteOrphans(check);
+        boolean areOrphansDeleted = pins.lists().deleteOrphans(check);
         if (!inPass && pins.tally().get().isEmpty()) {
             pins.tally()
                     .recount(() -> pins.list().map(root -> {
@@ -104,7 +105,10 @@ public final class PinIndexer {
             return Next.NOW;
         }
         retries = isDone() ? 0 : retries + 1;
-        return retries == 0 ? Next.IDLE : Next.after(RETRIES.after(retries));
+        if (retries > 0) {
+            return Next.after(RETRIES.after(retries));
+        }
+        return areOrphansDeleted ? Next.IDLE : Next.after(FULL_DISK_RETRY);
     }
 
     /** Returns whether the pass goes on. */

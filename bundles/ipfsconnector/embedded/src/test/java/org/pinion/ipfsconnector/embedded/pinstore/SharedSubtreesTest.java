@@ -136,6 +136,29 @@ class SharedSubtreesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {MarkFilter.MAX_BITS, BY_INDEX})
+    void aFullDiskLosesTheBlocksOfAListFirstAndItsRowsOnceThereIsRoom(long markBits) throws IOException {
+        Cid kept = pinVersion(folderOfFiles(FILES), 1);
+        long keptBlocks = blocks.count();
+        int keptRows = listRows();
+        pins.remove(pinVersion(folderOfFiles(BlockLists.PAGE_BLOCKS + FILES + 5), 2));
+
+        store.availableBytes = 0;
+        TestStores.collect(blocks, markBits);
+
+        assertThat(blocks.count()).isEqualTo(keptBlocks);
+        assertThat(pins.lists().deleteOrphans(() -> {})).isFalse();
+        assertThat(listRows()).isGreaterThan(keptRows + BlockLists.PAGE_BLOCKS);
+
+        store.availableBytes = 1;
+
+        assertThat(pins.lists().deleteOrphans(() -> {})).isTrue();
+        assertThat(listRows()).isEqualTo(keptRows);
+        assertThat(pins.lists().hasOrphans()).isFalse();
+        assertThat(pinsOf(file(0))).containsExactly(kept);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {MarkFilter.MAX_BITS, BY_INDEX})
     void aLeaseOnItsRootKeepsASubtreeWithoutAPinAlsoAcrossACrash(long markBits) throws IOException {
         List<Cid> entries = new ArrayList<>(List.of(folderOfFiles(FILES)));
         IntStream.range(FILES, 2 * FILES).mapToObj(this::file).forEach(entries::add);
