@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
@@ -251,9 +250,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                     records.checkSpace(write.change());
                     return commit(write);
                 })
-                .thenCompose(response -> engine.applied(response.index())
-                        .thenApply(done -> response.accepted().get(0))
-                        .orTimeout(networkTimeout.toMillis(), TimeUnit.MILLISECONDS));
+                .thenCompose(response -> engine.applied(response.index(), networkTimeout)
+                        .thenApply(done -> response.accepted().get(0)));
         return lane.executeAlways(() -> onLane.complete(null)) ? written : CompletableFuture.failedFuture(notRunning());
     }
 
@@ -303,8 +301,17 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     }
 
     @Override
-    public CompletableFuture<Void> applied(long index) {
-        return engine.applied(index);
+    public CompletableFuture<Void> applied(long index, Duration timeout) {
+        return engine.applied(index, timeout);
+    }
+
+    @Override
+    public boolean isAppliedEarly(LogCommand change) {
+        try {
+            return change instanceof RecordCommand command && records.isAppliedEarly(command.change());
+        } catch (ClusterException unreadable) {
+            return false;
+        }
     }
 
     /** Returns the membership manager. */

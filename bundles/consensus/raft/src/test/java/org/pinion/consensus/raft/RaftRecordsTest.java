@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,7 @@ import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
@@ -163,6 +165,34 @@ class RaftRecordsTest {
 
             b.full = false;
             await("the rest", () -> keys(b).equals(List.of("one", "two")));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aFollowerAcknowledgesOnlyTheWritesThatItsReadsShow() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            cluster.set("network.timeout", "3s");
+            TestPeer b = cluster.start("b");
+            put(b, "before");
+            b.full = true;
+            put(a, "does not fit");
+
+            CompletionStage<Void> pin = TestPins.log(b, 1);
+            CompletionStage<Void> deletion = b.consensus().delete("t", "before");
+            write(b, "revocations");
+
+            assertThat(b.consensus().get("revocations", "key")).isPresent();
+            assertThat(List.of(pin, deletion))
+                    .allSatisfy(write -> assertThat(write)
+                            .failsWithin(TestPins.PATIENCE)
+                            .withThrowableThat()
+                            .havingCause()
+                            .withMessageContaining("may have been committed")
+                            .hasFieldOrPropertyWithValue("code", ErrorCode.UNAVAILABLE));
+            b.full = false;
+            TestPins.awaitPins(b, 1);
         }
     }
 

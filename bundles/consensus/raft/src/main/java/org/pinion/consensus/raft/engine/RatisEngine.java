@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -375,6 +377,21 @@ public final class RatisEngine implements AutoCloseable {
     /** Completes when the entry has been applied to this peer's pin set. */
     public CompletableFuture<Void> applied(long index) {
         return machine.applied(index);
+    }
+
+    /** As {@link #applied(long)}, but fails with {@code UNAVAILABLE} after the timeout. */
+    public CompletableFuture<Void> applied(long index, Duration timeout) {
+        return applied(index)
+                .copy()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    throw failure instanceof TimeoutException
+                            ? new ClusterException(
+                                    ErrorCode.UNAVAILABLE,
+                                    "this peer has not caught up with the leader within " + timeout.toSeconds()
+                                            + " s; try again, or ask another peer")
+                            : ClusterException.of(failure);
+                });
     }
 
     @Override

@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.pinion.consensus.common.Majority;
 import org.pinion.consensus.common.SharedRounds;
 import org.pinion.consensus.raft.support.MemberStatus;
@@ -79,13 +78,7 @@ public final class ReadBarrier {
         }
         return Majority.of(confirmations)
                 .thenCompose(confirmed -> leading)
-                .thenCompose(status -> engine.applied(status.committed())
-                        .copy()
-                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(late -> {
-                            throw unavailable(
-                                    "this peer has not caught up with the leader within " + TIMEOUT.toSeconds() + " s");
-                        }));
+                .thenCompose(status -> engine.applied(status.committed(), TIMEOUT));
     }
 
     private static void requireNoLaterTerm(MemberStatus member, MemberStatus leader) {

@@ -59,6 +59,7 @@ final class AppliedIndex {
     }
 
     private static ClusterException stopped() {
-        return new ClusterException(ErrorCode.UNAVAILABLE, "shutting down. Pin could not be written");
+        return new ClusterException(
+                ErrorCode.UNAVAILABLE, "raft has stopped on this peer; try again, or ask another peer");
     }
 }

@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.raft.storage;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.pinion.consensus.common.RecordChange;
@@ -98,6 +99,14 @@ public final class RecordStorage {
             // The journal gets them in their turn: a blocked batch may hold its next sequence numbers.
             applyRows(new WriteBatch(), urgent, batch -> storage.store().write(batch, Durability.SYNC));
         }
+    }
+
+    /** Whether a committed change is one that {@link #applyUrgent} applies, and is stored. Thread-safe. */
+    public boolean isAppliedEarly(RecordChange change) {
+        RecordRows.Stored stored = RecordRows.find(storage.store(), change.name());
+        return stored != null
+                && Arrays.equals(stored.change().value(), change.value())
+                && !policies().urgent(List.of(change)).isEmpty();
     }
 
     /** Throws if the disk is too full for a change of this peer. Once committed, it would block the entries that free space. Thread-safe. */

@@ -20,7 +20,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.engine.LeaderForwarder;
@@ -111,7 +110,7 @@ public final class ConditionalSender implements GroupCommit.Peer {
     private CompletionStage<Long> retry(PeerId leader, RequestId id, PendingWrites group, Duration timeout) {
         // An empty group adds no entry. Its response has the leader's last index.
         return send(leader, id, List.of(), timeout)
-                .thenCompose(barrier -> catchUp(barrier.index(), timeout))
+                .thenCompose(barrier -> applied(barrier.index(), timeout))
                 .thenComposeAsync(
                         caughtUp -> {
                             OptionalLong index = group.completeFromLog();
@@ -121,16 +120,6 @@ public final class ConditionalSender implements GroupCommit.Peer {
                                             .thenApply(group::complete);
                         },
                         lane::executeAlways);
-    }
-
-    private CompletableFuture<Void> catchUp(long index, Duration timeout) {
-        return applied(index)
-                .copy()
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(late -> {
-                    throw new ClusterException(
-                            ErrorCode.UNAVAILABLE, "this peer has not yet applied the log up to entry " + index, late);
-                });
     }
 
     private CompletionStage<ConditionalResponse> send(
@@ -165,7 +154,7 @@ public final class ConditionalSender implements GroupCommit.Peer {
                 .commit(leader, id, ConditionalCommand.changes(group, accepted), timeout)
                 // The next group has to be compared with a state that includes this one.
                 .thenCompose(index ->
-                        catchUp(index, timeout).handle((done, late) -> new ConditionalResponse(index, accepted)));
+                        applied(index, timeout).handle((done, late) -> new ConditionalResponse(index, accepted)));
     }
 
     @Override
@@ -174,7 +163,7 @@ public final class ConditionalSender implements GroupCommit.Peer {
     }
 
     @Override
-    public CompletableFuture<Void> applied(long index) {
-        return unconditional.applied(index);
+    public CompletableFuture<Void> applied(long index, Duration timeout) {
+        return unconditional.applied(index, timeout);
     }
 }

@@ -22,7 +22,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.Answers;
@@ -40,8 +39,8 @@ import org.pinion.spi.exec.Lane;
 /**
  * Commits this peer's writes with group commit. One group is in flight to the leader while the next one accumulates, so
  * that many callers share an entry and an fsync, and changes keep their order. A group is retried until a leader
- * commits it or its deadline passes. Retries carry the same number, so it is applied only once. The lane owns all
- * fields except the queue.
+ * commits it or its deadline passes. Retries carry the same number, so it is applied only once. A write succeeds only
+ * when this peer's reads show it. The lane owns all fields except the queue.
  */
 public final class GroupCommit {
     private static final int MAX_WAITING = 50_000;
@@ -74,6 +73,9 @@ public final class GroupCommit {
 
     private long lastNumber;
 
+    /** The number of committed groups that this peer has not applied yet. */
+    private int unapplied;
+
     /** The operations that writes need from the Raft node. */
     public interface Peer {
         /** Returns the current leader, or null if none is known. */
@@ -83,8 +85,13 @@ public final class GroupCommit {
         /** Has the leader commit the changes as one entry, and returns its index. */
         CompletionStage<Long> commit(PeerId leader, RequestId id, List<? extends LogCommand> changes, Duration timeout);
 
-        /** Completes when the entry has been applied to this peer's pin set. */
-        CompletableFuture<Void> applied(long index);
+        /** Completes when the entry has been applied to this peer's pin set; fails after the timeout, or if the engine stops. */
+        CompletableFuture<Void> applied(long index, Duration timeout);
+
+        /** Returns true if a committed change has overtaken the entries that this peer cannot apply. May block on the disk. */
+        default boolean isAppliedEarly(LogCommand change) {
+            return false;
+        }
     }
 
     private record Waiting(LogCommand change, CompletableFuture<Void> done, long since) {}
@@ -260,19 +267,40 @@ public final class GroupCommit {
 
     private void committed(Group group, long index) {
         next(group);
-        CompletableFuture<Void> here = peer.applied(index);
-        if (here.isDone()) {
+        CompletableFuture<Void> here = peer.applied(index, settings.networkTimeout());
+        if (here.isDone() && !here.isCompletedExceptionally()) {
             answers.complete(group.done, null);
-        } else {
-            // The entry is committed, so the callers succeed even if this peer does not apply it in time.
-            here.copy()
-                    .orTimeout(settings.networkTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                    .whenComplete((done, late) -> {
-                        if (!runInline(() -> answers.complete(group.done, null))) {
-                            group.done.forEach(one -> one.complete(null));
-                        }
-                    });
+            return;
         }
+        unapplied++;
+        here.whenComplete((done, thrown) -> {
+            ClusterException failure = thrown == null ? null : unconfirmed(ClusterException.of(thrown));
+            Runnable respond = () -> respond(group, failure);
+            // Responding to a failure reads the disk, which the thread of a timer must not do.
+            if (!(failure == null ? runInline(respond) : lane.executeAlways(respond))) {
+                Answers.completeNow(group.done, failure);
+            }
+        });
+    }
+
+    private static ClusterException unconfirmed(ClusterException cause) {
+        return new ClusterException(
+                ErrorCode.UNAVAILABLE, "the write may have been committed, but " + cause.getMessage(), cause);
+    }
+
+    private void respond(Group group, @Nullable ClusterException failure) {
+        unapplied--;
+        if (failure == null) {
+            answers.complete(group.done, null);
+            return;
+        }
+        List<CompletableFuture<Void>> visible = new ArrayList<>();
+        List<CompletableFuture<Void>> invisible = new ArrayList<>();
+        for (int i = 0; i < group.changes.size(); i++) {
+            (peer.isAppliedEarly(group.changes.get(i)) ? visible : invisible).add(group.done.get(i));
+        }
+        answers.complete(visible, null);
+        answers.complete(invisible, failure);
     }
 
     private void tryAgain(Group group, ClusterException failure) {
@@ -323,10 +351,10 @@ public final class GroupCommit {
         }
     }
 
-    /** Returns true if no change is queued or in flight. Call it on the lane. */
+    /** Returns true if no change is queued, in flight or waiting to be applied. Call it on the lane. */
     public boolean isIdle() {
         synchronized (queue) {
-            return inFlight == null && queue.isEmpty();
+            return inFlight == null && unapplied == 0 && queue.isEmpty();
         }
     }
 

@@ -60,6 +60,7 @@ class GroupCommitTest {
         private final PeerId id = PeerId.of(PrivateKey.generate(KeyType.ED25519));
         private final List<Integer> groups = new ArrayList<>();
         private CompletableFuture<Long> underWay = new CompletableFuture<>();
+        private CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
 
         @Override
         public PeerId leader() {
@@ -78,8 +79,8 @@ class GroupCommitTest {
         }
 
         @Override
-        public CompletableFuture<Void> applied(long index) {
-            return CompletableFuture.completedFuture(null);
+        public CompletableFuture<Void> applied(long index, Duration timeout) {
+            return applied;
         }
 
         void agree() {
@@ -170,6 +171,31 @@ class GroupCommitTest {
         write(1);
 
         assertThat(leader.groups).containsExactly(1, 3, 1);
+    }
+
+    @Test
+    void aCommittedWriteKeepsAShutdownWaitingUntilItIsApplied() {
+        leader.applied = new CompletableFuture<>();
+        CompletionStage<Void> write = write();
+        leader.agree();
+        assertThat(writes.isIdle()).isFalse();
+        assertThat(write).isNotDone();
+
+        leader.applied.complete(null);
+
+        assertThat(writes.isIdle()).isTrue();
+        assertThat(write).isCompleted();
+    }
+
+    @Test
+    void aCommittedWriteFailsIfTheEngineStopsBeforeItIsApplied() {
+        leader.applied = new CompletableFuture<>();
+        CompletionStage<Void> write = write();
+        leader.agree();
+
+        leader.applied.completeExceptionally(new IllegalStateException("raft has stopped"));
+
+        assertThat(write).isCompletedExceptionally();
     }
 
     private void write(int count) {
