@@ -13,14 +13,10 @@
  */
 package org.pinion.datastore.rocksdb;
 
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.FreeSpace;
 import org.pinion.spi.datastore.WriteBatch;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Refuses batches that the disk has no room for. The caller keeps the database open. */
@@ -31,14 +27,12 @@ final class DiskRoom {
     private static final long LOOK_EVERY_MILLIS = 10;
     private static final int MAX_LOOKS = 200;
 
-    private final RocksDB db;
-    private final List<ColumnFamilyHandle> families;
+    private final RocksEngine engine;
     private final FreeSpace freeSpace;
     private final LongSupplier unwritten;
 
-    DiskRoom(RocksDB db, List<ColumnFamilyHandle> families, FreeSpace freeSpace, LongSupplier unwritten) {
-        this.db = db;
-        this.families = families;
+    DiskRoom(RocksEngine engine, FreeSpace freeSpace, LongSupplier unwritten) {
+        this.engine = engine;
         this.freeSpace = freeSpace;
         this.unwritten = unwritten;
     }
@@ -67,7 +61,7 @@ final class DiskRoom {
 
     /** What is being flushed counts twice, in memory and in its file, and its log is still there. */
     private synchronized void awaitFlushes() throws RocksDBException {
-        for (int i = 0; i < MAX_LOOKS && db.getLongProperty("rocksdb.num-running-flushes") > 0; i++) {
+        for (int i = 0; i < MAX_LOOKS && engine.db().getLongProperty("rocksdb.num-running-flushes") > 0; i++) {
             try {
                 wait(LOOK_EVERY_MILLIS);
             } catch (InterruptedException interrupted) {
@@ -79,8 +73,6 @@ final class DiskRoom {
 
     /** Writes all that is in memory to files, so that no log is needed any more. */
     void dropLogs() throws RocksDBException {
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            db.flush(options, families);
-        }
+        engine.flush(engine.handles());
     }
 }

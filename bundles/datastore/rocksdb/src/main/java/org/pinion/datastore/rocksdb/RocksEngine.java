@@ -35,6 +35,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -42,12 +43,14 @@ import org.rocksdb.RocksDBException;
 
 /** One opening of RocksDB with its column families and the native objects that must live as long. */
 final class RocksEngine implements AutoCloseable {
+    private final Path folder;
     private final RocksDB db;
     private final Tuning tuning;
     private final List<ColumnFamilyHandle> handles;
     private final Map<Space, ColumnFamilyHandle> families = new EnumMap<>(Space.class);
 
-    private RocksEngine(RocksDB db, Tuning tuning, List<String> names, List<ColumnFamilyHandle> handles) {
+    private RocksEngine(Path folder, RocksDB db, Tuning tuning, List<String> names, List<ColumnFamilyHandle> handles) {
+        this.folder = folder;
         this.db = db;
         this.tuning = tuning;
         this.handles = handles;
@@ -82,7 +85,7 @@ final class RocksEngine implements AutoCloseable {
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             DBOptions options = tuning.database(folder.toFile().getTotalSpace());
             RocksDB db = RocksDB.open(options, folder.toString(), descriptors(names, tuning, uncompacted), handles);
-            return new RocksEngine(db, tuning, names, handles);
+            return new RocksEngine(folder, db, tuning, names, handles);
         } catch (RocksDBException e) {
             tuning.close();
             throw e;
@@ -104,7 +107,7 @@ final class RocksEngine implements AutoCloseable {
             DBOptions options = choice.of(tuning).setCreateIfMissing(false);
             RocksDB db =
                     RocksDB.openReadOnly(options, folder.toString(), descriptors(names, tuning, Set.of()), handles);
-            return new RocksEngine(db, tuning, names, handles);
+            return new RocksEngine(folder, db, tuning, names, handles);
         } catch (RocksDBException e) {
             tuning.close();
             throw e;
@@ -205,6 +208,26 @@ final class RocksEngine implements AutoCloseable {
         return db.getLongProperty(family, "rocksdb.live-sst-files-size")
                 + db.getLongProperty(family, "rocksdb.live-blob-file-size")
                 + db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables");
+    }
+
+    /** Writes the memtables of some families to tables, and waits for that. */
+    void flush(List<ColumnFamilyHandle> some) throws RocksDBException {
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+            // Otherwise a flush waits until a crowded level 0 is compacted, which on a full disk never happens.
+            db.flush(options.setAllowWriteStall(mayLackRoomToCompact()), some);
+        }
+    }
+
+    /** Whether level 0 of a space has grown far beyond its usual size while the disk is too full to compact it. */
+    boolean isWaitingForRoomToCompact(Space space) throws RocksDBException {
+        return Integer.parseInt(db.getProperty(family(space), "rocksdb.num-files-at-level0"))
+                        >= Tuning.CROWDED_LEVEL0_TABLES
+                && mayLackRoomToCompact();
+    }
+
+    private boolean mayLackRoomToCompact() throws RocksDBException {
+        return folder.toFile().getUsableSpace()
+                < db.getAggregatedLongProperty("rocksdb.live-sst-files-size") + Tuning.COMPACTION_HEADROOM_BYTES;
     }
 
     /** Reads a figure of the engine. */

@@ -39,16 +39,20 @@ final class RocksFailures {
         }
         // The Java binding has no code for a compaction that the engine refuses because it would not fit.
         if (status != null && status.getCode() == Status.Code.Undefined && what.equals("compacting")) {
-            return storage(
-                    "compacting the datastore in " + folder + " needs more room than its disk has;"
-                            + " remove other files from this disk, or enlarge it, and retry",
-                    failure);
+            return noRoomToCompact(folder);
         }
         IoCause cause = IoCause.of(failure);
         return storage(
                 what + " the datastore in " + folder + " failed: " + failure.getMessage()
                         + (cause == IoCause.OTHER ? "" : "; " + cause.advice()),
                 failure);
+    }
+
+    static ClusterException noRoomToCompact(Path folder) {
+        return new ClusterException(
+                ErrorCode.STORAGE,
+                "compacting the datastore in " + folder + " needs more room than its disk has;"
+                        + " remove other files from this disk, or enlarge it, and retry");
     }
 
     /** A failure to read {@code key}, or unknown keys if it is null. */

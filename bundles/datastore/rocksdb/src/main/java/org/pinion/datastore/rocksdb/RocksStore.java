@@ -90,7 +90,7 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
             return new Opening(
                     engine,
                     new RocksWriter(engine, folder),
-                    new DiskRoom(engine.db(), engine.handles(), freeSpace, this::unwrittenBytes),
+                    new DiskRoom(engine, freeSpace, this::unwrittenBytes),
                     new Compactor(engine.db(), freeSpace));
         } catch (RocksDBException | IOException e) {
             engine.close();
@@ -355,6 +355,10 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
             now.room.dropLogs();
             if (damage.uncompacted().contains(space)) {
                 return;
+            }
+            if (now.engine.isWaitingForRoomToCompact(space)) {
+                // A requested compaction would fail too, and RocksDB would stop retrying its own.
+                throw RocksFailures.noRoomToCompact(folder);
             }
             // A repetition must not meet the same corrupt blob.
             boolean movesBlobs = attempts.getAndIncrement() == 0;

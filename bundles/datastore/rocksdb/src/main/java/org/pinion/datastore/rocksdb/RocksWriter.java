@@ -24,7 +24,6 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.SyncMark;
 import org.pinion.spi.datastore.WriteBatch;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -115,7 +114,7 @@ final class RocksWriter implements AutoCloseable {
             // The count moves only after the flush, so a concurrent caller waits for the flush, too.
             long writes = unlogged.get(index(space));
             if (writes > flushed.get(index(space))) {
-                flush(List.of(engine.family(space)));
+                engine.flush(List.of(engine.family(space)));
                 flushed.accumulateAndGet(index(space), writes, Math::max);
             }
         }
@@ -161,14 +160,8 @@ final class RocksWriter implements AutoCloseable {
     /** Everything into files, so that the next opening has no log to read. No write may run meanwhile. */
     void flushAll() throws RocksDBException, IOException {
         db.syncWal();
-        flush(engine.handles());
+        engine.flush(engine.handles());
         mark.advance(db.getLatestSequenceNumber(), engine.oldestLog());
-    }
-
-    private void flush(List<ColumnFamilyHandle> families) throws RocksDBException {
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            db.flush(options, families);
-        }
     }
 
     @Override

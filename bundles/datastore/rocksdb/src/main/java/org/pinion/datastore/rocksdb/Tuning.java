@@ -54,6 +54,12 @@ final class Tuning implements AutoCloseable {
             .setEnableBlobGarbageCollection(false)
             .build();
 
+    /** After a full disk, RocksDB begins a compaction only with this much free beyond its input: the memtables of the largest family. */
+    static final long COMPACTION_HEADROOM_BYTES = 32 * MIB;
+
+    /** RocksDB compacts level 0 from 4 tables on, and slows writes down from 20 on. */
+    static final int CROWDED_LEVEL0_TABLES = 16;
+
     /** A fiftieth of a memtable of rows of 150 bytes is more than 20 bits for each. */
     private static final double MEMTABLE_FILTER_SHARE = 0.02;
 
@@ -195,6 +201,9 @@ final class Tuning implements AutoCloseable {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)
+                // A crowded level 0 only slows writes down. On a full disk, a stop would block the deletions that make
+                // room.
+                .setLevel0StopWritesTrigger(1 << 30)
                 .setTableFormatConfig(table);
     }
 

@@ -18,6 +18,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipfsconnector.embedded.MemoryStore;
+import org.pinion.ipfsconnector.embedded.TestStores;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.Space;
 
 /** When collections and compactions are put off. */
 class GcPacingTest {
@@ -49,5 +56,25 @@ class GcPacingTest {
         assertThat(GcCompaction.isWorthwhile(GB, 100 * GB, 400_000, 1000 * GB))
                 .as("large blocks are not rewritten")
                 .isTrue();
+    }
+
+    @Test
+    void anIndexThatIsTooLargeToCompactDoesNotKeepTheBlocksFromBeingCompacted() {
+        MemoryStore full = new MemoryStore();
+        full.availableBytes = 0;
+        List<Space> compacted = new ArrayList<>();
+        Datastore store = new ForwardingDatastore(full) {
+            @Override
+            public void compact(Space space) {
+                if (space == Space.NODE) {
+                    throw new ClusterException(ErrorCode.STORAGE, "disk full");
+                }
+                compacted.add(space);
+            }
+        };
+
+        GcCompaction.runIfWorthwhile(TestStores.blocks(store, () -> 0));
+
+        assertThat(compacted).containsExactly(Space.BLOCKS);
     }
 }
