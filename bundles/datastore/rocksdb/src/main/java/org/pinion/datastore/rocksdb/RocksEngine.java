@@ -80,10 +80,10 @@ final class RocksEngine implements AutoCloseable {
                 tableBytes += table.toFile().length();
             }
         }
-        Tuning tuning = new Tuning(settings, tableBytes);
+        Tuning tuning = new Tuning(settings, tableBytes, folder.toFile().getTotalSpace());
         try {
             List<ColumnFamilyHandle> handles = new ArrayList<>();
-            DBOptions options = tuning.database(folder.toFile().getTotalSpace());
+            DBOptions options = tuning.database();
             RocksDB db = RocksDB.open(options, folder.toString(), descriptors(names, tuning, uncompacted), handles);
             return new RocksEngine(folder, db, tuning, names, handles);
         } catch (RocksDBException e) {
@@ -101,7 +101,7 @@ final class RocksEngine implements AutoCloseable {
     /** Opens without changing any file; the options say how much damage is tolerated. */
     static RocksEngine openReadOnly(Path folder, Settings settings, OptionsChoice choice) throws RocksDBException {
         List<String> names = familyNames(folder);
-        Tuning tuning = new Tuning(settings, 0);
+        Tuning tuning = new Tuning(settings);
         try {
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             DBOptions options = choice.of(tuning).setCreateIfMissing(false);

@@ -79,7 +79,7 @@ final class RocksSalvage {
 
     private void acceptMissingFiles() throws RocksDBException {
         MissingFiles missing;
-        try (RocksEngine engine = RocksEngine.openReadOnly(folder, settings, tuning -> tuning.database(0))) {
+        try (RocksEngine engine = RocksEngine.openReadOnly(folder, settings, Tuning::database)) {
             missing = new MissingFiles(new RocksReader(folder, engine), folder, true);
         }
         if (missing.count() > 0) {
@@ -150,15 +150,15 @@ final class RocksSalvage {
 
     /** Null if the engine cannot open it at all. Adds the spaces that lack rows to {@code incomplete}. */
     private @Nullable RocksEngine openSource(Set<Space> incomplete) throws RocksDBException {
-        RocksEngine engine = tryOpen(tuning -> tuning.database(0));
+        RocksEngine engine = tryOpen(Tuning::database);
         if (engine == null) {
-            engine = tryOpen(tuning -> tuning.database(0).setParanoidChecks(false));
+            engine = tryOpen(tuning -> tuning.database().setParanoidChecks(false));
         }
         if (engine != null && engine.oldestLog() >= oldestLogOfMark()) {
             return engine;
         }
         incomplete.addAll(EnumSet.allOf(Space.class));
-        return engine != null ? engine : tryOpen(tuning -> tuning.database(0).setBestEffortsRecovery(true));
+        return engine != null ? engine : tryOpen(tuning -> tuning.database().setBestEffortsRecovery(true));
     }
 
     private @Nullable RocksEngine tryOpen(RocksEngine.OptionsChoice options) throws RocksDBException {

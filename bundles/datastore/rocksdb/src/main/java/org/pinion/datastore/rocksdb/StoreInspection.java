@@ -113,7 +113,7 @@ final class StoreInspection {
         try (RocksEngine engine = RocksEngine.openReadOnly(
                 folder,
                 settings,
-                tuning -> tuning.database(0).setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords))) {
+                tuning -> tuning.database().setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords))) {
             inspectFiles(engine);
             if (faults.isEmpty() && mark != null && engine.db().getLatestSequenceNumber() < mark.sequence()) {
                 add(
@@ -132,7 +132,7 @@ final class StoreInspection {
     private void inspectUpToBadRecord(RocksDBException strictFailure) throws IOException, RocksDBException {
         try (ReplayedRecords replayed = new ReplayedRecords();
                 RocksEngine engine = RocksEngine.openReadOnly(
-                        folder, settings, tuning -> tuning.database(0).setWalFilter(replayed))) {
+                        folder, settings, tuning -> tuning.database().setWalFilter(replayed))) {
             inspectFiles(engine);
             if (mark == null || replayed.reached(engine) < mark.sequence()) {
                 add(

@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.Objects;
 import java.util.Properties;
 import org.pinion.common.PeerSize;
+import org.pinion.spi.datastore.FreeSpace;
 import org.pinion.spi.datastore.Space;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
@@ -77,15 +78,31 @@ final class Tuning implements AutoCloseable {
 
     private static final int MAX_DEFAULT_OPEN_FILES = 8192;
 
+    /** Below this size a disk has no room for preallocated logs, nor for compactions of RocksDB's default size. */
+    private static final long SMALL_DISK_BYTES = 1024 * MIB;
+
+    /** A compaction on a small disk reads about {@link #TABLES_PER_COMPACTION} tables, which is an eighth of the reserve. */
+    private static final int TABLES_PER_RESERVE = 64;
+
+    private static final int TABLES_PER_COMPACTION = 8;
+    private static final long MIN_TABLE_BYTES = 64 * KIB;
+
     private final long tableBytes;
+    private final long diskBytes;
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     private final Settings settings;
     private final Cache cache;
     private final BloomFilter filter;
 
-    /** {@code tableBytes} is the size of the store's tables; a read-only opening can pass 0. */
-    Tuning(Settings settings, long tableBytes) {
+    /** For a read-only opening. */
+    Tuning(Settings settings) {
+        this(settings, 0, Long.MAX_VALUE);
+    }
+
+    /** For a store whose tables have {@code tableBytes}, on a disk of {@code diskBytes}. */
+    Tuning(Settings settings, long tableBytes, long diskBytes) {
         this.tableBytes = tableBytes;
+        this.diskBytes = diskBytes;
         this.settings = settings;
         cache = own(new LRUCache(
                 cacheBytes(settings, tableBytes, PeerSize.STORE_CACHE_MIB.value() * MIB),
@@ -95,12 +112,8 @@ final class Tuning implements AutoCloseable {
         filter = own(new BloomFilter(10, false));
     }
 
-    /**
-     * Options of the whole store.
-     *
-     * @param diskBytes size of the disk; a small one has no room for logs that take theirs before it is needed
-     */
-    DBOptions database(long diskBytes) throws RocksDBException {
+    /** Options of the whole store. */
+    DBOptions database() throws RocksDBException {
         return own(trackingLogs())
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
@@ -113,7 +126,7 @@ final class Tuning implements AutoCloseable {
                 .setEnableWriteThreadAdaptiveYield(false)
                 .setDbWriteBufferSize(settings.writeBufferBytes())
                 .setMaxTotalWalSize(64 * MIB)
-                .setAllowFAllocate(diskBytes >= 1024 * MIB)
+                .setAllowFAllocate(!isDiskSmall())
                 // the disk works while a file is still being made; past the page cache they would take turns
                 .setBytesPerSync(MIB)
                 .setAvoidFlushDuringShutdown(true)
@@ -135,9 +148,23 @@ final class Tuning implements AutoCloseable {
         return tableBytes >= LARGE_TABLE_BYTES;
     }
 
+    private boolean isDiskSmall() {
+        return diskBytes < SMALL_DISK_BYTES;
+    }
+
+    private long smallTableBytes() {
+        return Math.max(MIN_TABLE_BYTES, new FreeSpace.Room(0, diskBytes).reserve() / TABLES_PER_RESERVE);
+    }
+
     private int maxOpenFiles() {
         int configured = settings.maxOpenFiles();
-        return isLarge() && configured == Settings.DEFAULT.maxOpenFiles()
+        if (configured != Settings.DEFAULT.maxOpenFiles()) {
+            return configured;
+        }
+        if (isDiskSmall()) {
+            return (int) Math.max(configured, diskBytes / smallTableBytes());
+        }
+        return isLarge()
                 ? (int) Math.min(MAX_DEFAULT_OPEN_FILES, configured + tableBytes / BYTES_PER_OPEN_FILE)
                 : configured;
     }
@@ -192,7 +219,7 @@ final class Tuning implements AutoCloseable {
                     .setCacheIndexAndFilterBlocksWithHighPriority(true)
                     .setPinL0FilterAndIndexBlocksInCache(true);
         }
-        return own(new ColumnFamilyOptions())
+        ColumnFamilyOptions options = own(new ColumnFamilyOptions())
                 .setWriteBufferSize(memtableBytes)
                 .setMaxWriteBufferNumber(2)
                 // most reads of a merge are for what is not there: they need not search the memtable
@@ -201,10 +228,23 @@ final class Tuning implements AutoCloseable {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)
-                // A crowded level 0 only slows writes down. On a full disk, a stop would block the deletions that make
-                // room.
+                // Never stop writes: on a full disk, that would block the deletions that make room.
                 .setLevel0StopWritesTrigger(1 << 30)
                 .setTableFormatConfig(table);
+        return isDiskSmall() ? withSmallCompactions(options) : options;
+    }
+
+    /**
+     * Keys are hashes, so with the default sizes a family of up to 256 MiB is rewritten as a whole. Small tables and levels let a full
+     * disk be compacted in steps that fit into its reserve.
+     */
+    private ColumnFamilyOptions withSmallCompactions(ColumnFamilyOptions options) {
+        long table = smallTableBytes();
+        return options.setWriteBufferSize(table)
+                .setTargetFileSizeBase(table)
+                .setMaxBytesForLevelBase(table * TABLES_PER_COMPACTION / 2)
+                .setMaxBytesForLevelMultiplier(TABLES_PER_COMPACTION / 2.0)
+                .setMaxCompactionBytes(table * TABLES_PER_COMPACTION);
     }
 
     private static ColumnFamilyOptions withBlobs(ColumnFamilyOptions options, CompressionType compression) {

@@ -19,8 +19,10 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +40,9 @@ import org.pinion.spi.datastore.WriteBatch;
 
 /** The tables are larger than the free space, so that RocksDB cannot compact them and its level 0 grows. */
 class CompactionWithoutRoomTest {
-    private static final int DISK_MEBIBYTES = 120;
+    /** The smallest disk on which RocksDB has its default table size. */
+    private static final int DISK_MEBIBYTES = 1024;
+
     private static final int ROWS = 30_000;
     private static final int ROW_BYTES = 1000;
     private static final int FREE_BYTES = 14_000_000;
@@ -59,7 +63,10 @@ class CompactionWithoutRoomTest {
                 RocksStore store =
                         new RocksStore(Files.createDirectory(disk.folder().resolve("store")), Settings.DEFAULT)) {
             List<byte[]> keys = fill(store);
-            Path filler = Files.write(disk.folder().resolve("filler"), new byte[(int) disk.free() - FREE_BYTES]);
+            Path filler = disk.fill();
+            try (FileChannel channel = FileChannel.open(filler, StandardOpenOption.WRITE)) {
+                channel.truncate(channel.size() - FREE_BYTES);
+            }
             try {
                 assertTimeoutPreemptively(PATIENCE, () -> deleteWithoutRoom(store, keys));
             } finally {
