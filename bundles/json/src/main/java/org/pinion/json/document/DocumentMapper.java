@@ -114,6 +114,11 @@ final class DocumentMapper {
         }
     }
 
+    @SuppressWarnings("unchecked") // the keys of a JSON object are strings
+    static Map<String, Object> fields(byte[] json) {
+        return fromJson(json, Map.class);
+    }
+
     static <T> T fromJson(byte[] json, Class<T> type) {
         try {
             T document = MAPPERS.get(type).readValue(json, type);

@@ -55,6 +55,15 @@ public final class Documents {
         return DocumentMapper.fromJson(json, type);
     }
 
+    /**
+     * The fields of a JSON object of any shape.
+     *
+     * @throws IllegalArgumentException if it is malformed or no object
+     */
+    public static Map<String, Object> fields(byte[] json) {
+        return DocumentMapper.fields(json);
+    }
+
     /** The schema of a record, named like its class. */
     public static ApiSchema schema(Class<? extends Record> type) {
         return DocumentSchemas.of(type);

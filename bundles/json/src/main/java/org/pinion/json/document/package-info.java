@@ -13,7 +13,7 @@
  */
 /** Derives the JSON and the schema of a document from its Java record. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.json.document;
 

@@ -14,22 +14,26 @@
 package org.pinion.toolkit.table;
 
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCounts;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordQuorum;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.toolkit.job.JobBuilder;
 
 /**
@@ -38,21 +42,22 @@ import org.pinion.toolkit.job.JobBuilder;
  *
  * @param <R> the rows
  */
-public final class TableRows<R> {
-    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
+public final class TableRows<R> extends TableReader<R> {
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Table<R> table;
     private final Parts parts;
     private final Part<ClusterRecords> records;
-    private final UnreadableRows unreadable;
     private volatile @Nullable TableView<R> view;
     private volatile @Nullable ClusterRecords policyRecordedIn;
 
     TableRows(Table<R> table, Parts parts) {
-        this.table = table;
+        this(table, parts, parts.of(ClusterRecords.class));
+    }
+
+    private TableRows(Table<R> table, Parts parts, Part<ClusterRecords> records) {
+        super(table, () -> RecordReader.of(records.get()), new UnreadableRows(table.name));
         this.parts = parts;
-        records = parts.of(ClusterRecords.class);
-        unreadable = new UnreadableRows(table.name);
+        this.records = records;
     }
 
     /** The component that stores the table, for {@link JobBuilder#needs}. Changes may be missed while it is replaced. */
@@ -78,60 +83,23 @@ public final class TableRows<R> {
                 : current.unavailable();
     }
 
-    /** The row with a key. */
-    public Optional<R> get(String key) {
-        return records.get().get(table.name, key).flatMap(value -> decode(key, value));
+    /** This table as a {@linkplain Commits#barrier barrier} shows it. */
+    public TableReader<R> through(RecordReader reader) {
+        return new TableReader<>(table, () -> reader, unreadable);
     }
 
-    /** Whether a key has a row, readable or not. */
-    public boolean contains(String key) {
-        return records.get().get(table.name, key).isPresent();
-    }
-
-    /** Whether there is no row, readable or not. */
-    public boolean isEmpty() {
-        return keys("").take(1).isEmpty();
-    }
-
-    /** The keys with a prefix in the order of their bytes, including those of unreadable rows. */
-    public Cursor<String> keys(String prefix) {
-        return records.get().scan(table.name, prefix).map(ClusterRecord::key);
-    }
-
-    /** The rows whose keys have a prefix, in the order of the keys' bytes. */
-    public Cursor<R> scan(String prefix) {
-        return entries(prefix).map(Map.Entry::getValue);
-    }
-
-    /** As {@link #scan}, with the keys. */
-    public Cursor<Map.Entry<String, R>> entries(String prefix) {
-        return decoded(records.get().scan(table.name, prefix));
-    }
-
-    /** As {@link #entries(String)}, beginning with a key or the first one behind it. */
-    public Cursor<Map.Entry<String, R>> entries(String prefix, String fromKey) {
-        return decoded(records.get().scan(table.name, prefix, fromKey));
-    }
-
-    private Cursor<Map.Entry<String, R>> decoded(Cursor<ClusterRecord> all) {
-        return all.map(stored -> decode(stored.key(), stored.value()).map(row -> Map.entry(stored.key(), row)))
-                .filter(Optional::isPresent)
-                .map(Optional::orElseThrow);
-    }
-
-    private Optional<R> decode(String key, byte[] value) {
-        try {
-            return Optional.of(table.codec.decode(key, value));
-        } catch (RuntimeException e) {
-            if (ClusterException.of(e).code().retryable()) {
-                throw e;
-            }
-            ClusterException failure = unreadable.report(key, e);
-            if (table.unreadable == null) {
-                throw failure;
-            }
-            return table.unreadable.apply(key);
+    /**
+     * The counts of this peer's rows. Waits for the records like a read.
+     *
+     * @throws ClusterException {@code NOT_SUPPORTED} if the consensus keeps none
+     */
+    public RecordCounts counts() {
+        if (records.get() instanceof RecordCounts counts) {
+            return counts;
         }
+        throw new ClusterException(
+                ErrorCode.NOT_SUPPORTED,
+                "the consensus component cannot count the rows of " + table.name + "; use crdt or raft");
     }
 
     /**
@@ -153,15 +121,31 @@ public final class TableRows<R> {
     public CompletionStage<Void> putAsync(String key, R row) {
         byte[] value = table.codec.encode(row);
         return records.call(store -> {
-            TableRules rules = table.rules;
-            if (rules == null || store.equals(policyRecordedIn) || rules.equals(ImpliedRules.ALL.get(table.name))) {
+            RecordCommit.Write policy = missingPolicy().orElse(null);
+            if (policy == null) {
                 return store.put(table.name, key, value);
             }
-            // The consensus keeps the order of these two. If the row waited for the policy, later writes could overtake
-            // it.
-            return store.put(TablePolicies.TABLE, table.name, rules.encode())
-                    .runAfterBoth(store.put(table.name, key, value), () -> policyRecordedIn = store);
+            // The consensus keeps the order of these two, so later writes cannot overtake the row.
+            return store.put(policy.table(), policy.key(), Objects.requireNonNull(policy.value()))
+                    .runAfterBoth(store.put(table.name, key, value), policyRecorder());
         });
+    }
+
+    /** The write that records the table's declared policy, unless that is implied or known to be recorded. */
+    Optional<RecordCommit.Write> missingPolicy() {
+        TableRules rules = table.rules;
+        ClusterRecords recordedIn = policyRecordedIn;
+        return rules == null
+                        || (recordedIn != null && recordedIn.equals(records.now()))
+                        || rules.equals(ImpliedRules.ALL.get(table.name))
+                ? Optional.empty()
+                : Optional.of(new RecordCommit.Write(TablePolicies.TABLE, table.name, rules.encode()));
+    }
+
+    /** What to run once the result of {@link #missingPolicy} is stored. */
+    Runnable policyRecorder() {
+        ClusterRecords store = records.now();
+        return () -> policyRecordedIn = store;
     }
 
     /**
@@ -175,7 +159,7 @@ public final class TableRows<R> {
         ClusterRecord added = new ClusterRecord(table.name, key, table.codec.encode(row));
         return Waits.await(
                 parts.of(RecordQuorum.class).call(quorum -> quorum.addIfFirst(added, prefix, expectedKey)),
-                WRITE_TIMEOUT,
+                TIMEOUT,
                 "writing the record " + table.name + "/" + key + ", which may still take effect,");
     }
 
@@ -185,13 +169,14 @@ public final class TableRows<R> {
     }
 
     private void await(String key, CompletionStage<Void> write) {
-        Waits.await(
-                write,
-                WRITE_TIMEOUT,
-                "writing the record " + table.name + "/" + key + ", which may still take effect,");
+        Waits.await(write, TIMEOUT, "writing the record " + table.name + "/" + key + ", which may still take effect,");
+        refreshView(List.of(key));
+    }
+
+    void refreshView(List<String> changedKeys) {
         TableView<R> cached = view;
         if (cached != null) {
-            cached.changed(key);
+            changedKeys.forEach(cached::changed);
             cached.refresh();
         }
     }

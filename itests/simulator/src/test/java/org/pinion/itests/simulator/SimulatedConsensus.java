@@ -23,7 +23,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pinion.consensus.common.ChangeFeed;
-import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.ipld.multiformats.Cid;
@@ -42,15 +41,16 @@ import org.pinion.spi.consensus.TrustSource;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.owner.PinTerms;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordListener;
-import org.pinion.spi.records.RecordQuorum;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 
 /** What the simulated CRDT and Raft have in common. Both keep the real rows on the peer's disk. */
 abstract class SimulatedConsensus extends StoredRecords
-        implements Consensus, RecordQuorum, ConditionalConsensus, Membership, TrustPolicy, TrustSource {
+        implements Consensus, ConditionalConsensus, Membership, TrustPolicy, TrustSource {
 
     final SimulatedProcess process;
     final SimulatedPeer peer;
@@ -94,7 +94,7 @@ abstract class SimulatedConsensus extends StoredRecords
     /** Writes a pin, or removes it if {@code pin} is null. */
     abstract CompletionStage<Void> log(Cid cid, Pin pin);
 
-    abstract CompletionStage<Void> log(RecordChange change);
+    abstract CompletionStage<RecordCommit.Outcome> log(RecordCommit commit);
 
     abstract CompletionStage<Boolean> log(PinWrite write);
 
@@ -165,8 +165,28 @@ abstract class SimulatedConsensus extends StoredRecords
     }
 
     @Override
-    protected CompletionStage<Void> replicate(RecordChange change) {
-        return after(peer.beforeRecordWrite, () -> log(change))
+    protected RecordFeed recordFeed() {
+        return recordFeed;
+    }
+
+    @Override
+    public CompletionStage<RecordReader> barrier() {
+        return catchUp().thenApply(done -> RecordReader.of(this));
+    }
+
+    @Override
+    public boolean carriesPins() {
+        return false;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return !isCaughtUp();
+    }
+
+    @Override
+    protected CompletionStage<RecordCommit.Outcome> submit(RecordCommit commit) {
+        return after(peer.beforeRecordWrite, () -> log(commit))
                 .thenCompose(written -> after(peer.afterRecordWrite, () -> CompletableFuture.completedFuture(written)));
     }
 

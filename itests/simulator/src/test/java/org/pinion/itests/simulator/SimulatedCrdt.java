@@ -52,7 +52,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
-import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.state.PinStateComponent;
@@ -218,10 +218,10 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     }
 
     @Override
-    CompletionStage<Void> log(RecordChange change) {
-        records.write(change, peer.now().toEpochMilli());
+    CompletionStage<RecordCommit.Outcome> log(RecordCommit commit) {
+        records.write(RecordChange.of(commit), peer.now().toEpochMilli());
         cluster.replicate();
-        return CompletableFuture.completedFuture(null);
+        return quorum.acknowledge().apply(commit.durability());
     }
 
     @Override
@@ -341,10 +341,5 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     @Override
     public boolean checksConditions() {
         return false;
-    }
-
-    @Override
-    public CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
-        return CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, "several members"));
     }
 }

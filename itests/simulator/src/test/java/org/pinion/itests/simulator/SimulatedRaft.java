@@ -42,7 +42,7 @@ import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.state.PinState;
 import org.pinion.state.PinStateComponent;
 
@@ -73,16 +73,22 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     }
 
     @Override
-    CompletionStage<Void> log(RecordChange change) {
-        records.checkSpace(change);
-        CompletionStage<Void> applied = commit(other -> ((SimulatedRaft) other).apply(change));
-        String name = change.table() + "/" + change.key();
-        if (change.value() == null) {
-            cluster.committedRecords.remove(name);
-        } else {
-            cluster.committedRecords.add(name);
+    CompletionStage<RecordCommit.Outcome> log(RecordCommit commit) {
+        List<RecordChange> changes = RecordChange.of(commit);
+        changes.forEach(records::checkSpace);
+        if (!commit.conditions().stream().allMatch(this::holds)) {
+            return commit(other -> {}).thenApply(caughtUp -> RecordCommit.Outcome.REJECTED);
         }
-        return applied;
+        CompletionStage<Void> applied = commit(other -> ((SimulatedRaft) other).apply(changes));
+        for (RecordChange change : changes) {
+            String name = change.table() + "/" + change.key();
+            if (change.value() == null) {
+                cluster.committedRecords.remove(name);
+            } else {
+                cluster.committedRecords.add(name);
+            }
+        }
+        return applied.thenApply(done -> RecordCommit.Outcome.STORED_AT_MAJORITY);
     }
 
     @Override
@@ -114,22 +120,19 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
         return true;
     }
 
-    @Override
-    public CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
-        return after(peer.beforeRecordWrite, () -> {
-            String table = record.table() + "/";
-            String first = cluster.committedRecords.ceiling(table + prefix);
-            boolean holds = expectedKey.equals(
-                    first != null && first.startsWith(table + prefix) ? first.substring(table.length()) : "");
-            return (holds
-                            ? log(new RecordChange(record.table(), record.key(), record.value(), 0))
-                            : commit(other -> {}))
-                    .thenApply(applied -> holds);
-        });
+    private boolean holds(RecordCommit.Condition condition) {
+        String table = condition.table() + "/";
+        String first = cluster.committedRecords.ceiling(table + condition.prefix());
+        return condition
+                .firstKey()
+                .equals(
+                        first != null && first.startsWith(table + condition.prefix())
+                                ? first.substring(table.length())
+                                : "");
     }
 
-    private void apply(RecordChange change) {
-        records.apply(new WriteBatch(), List.of(change), batch -> store().write(batch, Datastore.Durability.LATER));
+    private void apply(List<RecordChange> changes) {
+        records.apply(new WriteBatch(), changes, batch -> store().write(batch, Datastore.Durability.LATER));
     }
 
     @Override

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordCommit;
 
 /**
  * A write or a deletion of one cluster record, as peers exchange it.
@@ -53,8 +54,15 @@ public record RecordChange(String table, String key, byte @Nullable [] value, lo
         this.clock = clock;
     }
 
+    /** The writes of a commit, with the clock 0. */
+    public static List<RecordChange> of(RecordCommit commit) {
+        return commit.writes().stream()
+                .map(write -> new RecordChange(write.table(), write.key(), write.value(), 0))
+                .toList();
+    }
+
     /** The change of the record with a {@link #name}. */
-    static RecordChange named(byte[] name, byte @Nullable [] value, long clock) {
+    public static RecordChange named(byte[] name, byte @Nullable [] value, long clock) {
         String text = new String(name, StandardCharsets.UTF_8);
         int end = text.indexOf('\0');
         return new RecordChange(text.substring(0, Math.max(0, end)), text.substring(end + 1), value, clock);

@@ -28,10 +28,16 @@ public final class RecordFeed {
 
     private final Supplier<List<RecordListener>> listeners;
     private final LongAdder count = new LongAdder();
+    private final RecordCounters counters = new RecordCounters();
 
     /** Reads the current listeners for each group of changes. */
     public RecordFeed(Supplier<List<RecordListener>> listeners) {
         this.listeners = listeners;
+    }
+
+    /** The one instance through which this consensus writes its changes. */
+    public RecordCounters counters() {
+        return counters;
     }
 
     /** Reports changes that are readable. A listener that throws does not affect the others. */

@@ -46,8 +46,8 @@ public final class RecordJournal implements RecordChanges {
         this.store = store;
     }
 
-    /** Stages the entries of all changes in a batch, which has to be written or dropped before the next call. */
-    public void stage(WriteBatch batch, List<RecordChange> changes) {
+    /** Stages the entries of all changes in a batch, which has to be written or dropped before the next call. Returns the new end. */
+    long stage(WriteBatch batch, List<RecordChange> changes) {
         long next = nextChange();
         for (RecordChange change : changes) {
             byte[] name = change.name();
@@ -61,6 +61,7 @@ public final class RecordJournal implements RecordChanges {
             next++;
         }
         batch.put(Space.META, END, ByteBuffer.allocate(Long.BYTES).putLong(next).array());
+        return next;
     }
 
     @Override

@@ -30,6 +30,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.RecordCommit;
 
 /**
  * The rows of the cluster records in {@code META}. CRDT and Raft use the same rows, so records survive a change of consensus.
@@ -86,23 +87,29 @@ public final class RecordRows {
 
     /** The same from a key on. */
     public static Cursor<ClusterRecord> records(Datastore store, String table, String prefix, String fromKey) {
-        byte[] first = join(LIVE, RecordChange.name(table, prefix));
-        byte[] from = join(LIVE, RecordChange.name(table, fromKey));
+        return versions(store, new RecordRange(table, prefix, fromKey, 1), true).map(RecordChange::toRecord);
+    }
+
+    /** The records or the tombstones of a range, whatever its limit, sorted by key. */
+    static Cursor<RecordChange> versions(Datastore store, RecordRange range, boolean live) {
+        byte[] kind = live ? LIVE : DELETED;
+        byte[] first = join(kind, RecordChange.name(range.table(), range.prefix()));
+        byte[] from = join(kind, RecordChange.name(range.table(), range.fromKey()));
         byte[] end = end(first);
         if (Arrays.compareUnsigned(from, end) >= 0) {
             return Cursor.empty();
         }
         return store.scan(Space.META, Arrays.compareUnsigned(from, first) > 0 ? from : first, end)
-                .map(row -> decode(row, LIVE).toRecord());
+                .map(row -> decode(row, kind));
     }
 
-    /** Whether a record may be added as {@link org.pinion.spi.records.RecordQuorum#addIfFirst} defines it. */
-    public static boolean isFirst(Datastore store, String table, String prefix, String expectedKey) {
-        return records(store, table, prefix).take(1).stream()
+    /** Whether the stored records meet a condition. */
+    public static boolean holds(Datastore store, RecordCommit.Condition condition) {
+        return records(store, condition.table(), condition.prefix()).take(1).stream()
                 .map(ClusterRecord::key)
                 .findFirst()
                 .orElse("")
-                .equals(expectedKey);
+                .equals(condition.firstKey());
     }
 
     /** All tombstones, sorted by name. */

@@ -14,6 +14,7 @@
 package org.pinion.consensus.common;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,9 +25,15 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommits;
+import org.pinion.spi.records.RecordCounter;
+import org.pinion.spi.records.RecordCounts;
+import org.pinion.spi.records.RecordQuorum;
 
 /** Reads cluster records from {@link RecordRows} and checks writes. A consensus component adds the replication. */
-public abstract class StoredRecords implements ClusterRecords, RecordChanges {
+public abstract class StoredRecords
+        implements ClusterRecords, RecordCommits, RecordQuorum, RecordChanges, RecordCounts {
     /** Why a follower cannot write records. */
     protected static final String FOLLOWER =
             "this peer is in follower mode and cannot write cluster records; use a trusted peer";
@@ -37,24 +44,68 @@ public abstract class StoredRecords implements ClusterRecords, RecordChanges {
     /** The datastore; it may block for a bounded time. */
     protected abstract Datastore store();
 
-    /** Replicates a valid change whose clock is 0. It must not block. */
-    protected abstract CompletionStage<Void> replicate(RecordChange change);
+    /** The feed through which this consensus writes and reports its changes. */
+    protected abstract RecordFeed recordFeed();
+
+    /** Applies a commit whose conditions and pins this consensus supports, as {@link #commit} specifies. It must not block. */
+    protected abstract CompletionStage<RecordCommit.Outcome> submit(RecordCommit commit);
 
     @Override
     public final CompletionStage<Void> put(String table, String key, byte[] value) {
-        return write(new RecordChange(table, key, value.clone(), 0));
+        return write(new RecordCommit.Write(table, key, value.clone()));
     }
 
     @Override
     public final CompletionStage<Void> delete(String table, String key) {
-        return write(new RecordChange(table, key, null, 0));
+        return write(new RecordCommit.Write(table, key, null));
     }
 
-    private CompletionStage<Void> write(RecordChange change) {
-        Optional<String> reason = unavailable();
-        return reason.isPresent()
-                ? CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, reason.get()))
-                : replicate(change);
+    private CompletionStage<Void> write(RecordCommit.Write write) {
+        return commit(new RecordCommit(List.of(write), RecordCommit.Durability.LOCAL))
+                .thenAccept(stored -> {});
+    }
+
+    @Override
+    public final CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
+        return commit(new RecordCommit(
+                        List.of(new RecordCommit.Write(record.table(), record.key(), record.value())),
+                        RecordCommit.Durability.LOCAL,
+                        List.of(new RecordCommit.Condition(record.table(), prefix, expectedKey)),
+                        List.of()))
+                .thenApply(outcome -> outcome != RecordCommit.Outcome.REJECTED);
+    }
+
+    @Override
+    public final CompletionStage<RecordCommit.Outcome> commit(RecordCommit commit) {
+        try {
+            Optional<String> obstacle = unavailable().or(() -> unsupported(commit));
+            return obstacle.isPresent()
+                    ? CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, obstacle.get()))
+                    : submit(commit);
+        } catch (ClusterException starting) {
+            return CompletableFuture.failedFuture(starting);
+        }
+    }
+
+    private Optional<String> unsupported(RecordCommit commit) {
+        if (!commit.conditions().isEmpty() && !checksConditions()) {
+            return Optional.of(
+                    "a CRDT cluster of several members cannot check the condition of a write; use Raft for that");
+        }
+        return commit.pins().isEmpty() || carriesPins()
+                ? Optional.empty()
+                : Optional.of(
+                        "a commit can carry pins only under Raft, once every member runs release 0.4.0 or later; write the pins separately");
+    }
+
+    @Override
+    public final Count count(RecordCounter counter, String group) {
+        return recordFeed().counters().count(store(), counter, group);
+    }
+
+    @Override
+    public final Map<String, Count> counts(RecordCounter counter) {
+        return recordFeed().counters().counts(store(), counter);
     }
 
     @Override

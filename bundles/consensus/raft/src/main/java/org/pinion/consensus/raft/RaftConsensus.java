@@ -82,10 +82,12 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordQuorum;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
@@ -107,6 +109,7 @@ import org.slf4j.LoggerFactory;
             Quorum.class,
             ClusterRecords.class,
             RecordQuorum.class,
+            RecordCommits.class,
             ProblemSource.class,
             FigureSource.class
         },
@@ -114,14 +117,7 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         properties = "OSGI-INF/defaults.properties")
 public final class RaftConsensus extends StoredRecords
-        implements Consensus,
-                ConditionalConsensus,
-                Membership,
-                TrustSource,
-                Quorum,
-                RecordQuorum,
-                ProblemSource,
-                FigureSource {
+        implements Consensus, ConditionalConsensus, Membership, TrustSource, Quorum, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(5);
     private static final Duration MAX_START_WAIT = Duration.ofSeconds(5);
@@ -306,8 +302,39 @@ public final class RaftConsensus extends StoredRecords
     }
 
     @Override
-    protected CompletionStage<Void> replicate(RecordChange change) {
-        return withNode(running -> running.write(new RecordCommand(change)));
+    protected RecordFeed recordFeed() {
+        return recordFeed;
+    }
+
+    @Override
+    protected CompletionStage<RecordCommit.Outcome> submit(RecordCommit commit) {
+        List<RecordChange> changes = RecordChange.of(commit);
+        if (commit.conditions().isEmpty()) {
+            return withNode(running -> running.write(new RecordCommand(changes)))
+                    .thenApply(done -> RecordCommit.Outcome.STORED_AT_MAJORITY);
+        }
+        if (changes.size() > 1 || commit.conditions().size() > 1) {
+            throw new ClusterException(ErrorCode.NOT_SUPPORTED, "the leader checks only one condition for one record");
+        }
+        RecordCommit.Condition condition = commit.conditions().get(0);
+        return withNode(running ->
+                        running.write(new ConditionalRecord(changes.get(0), condition.prefix(), condition.firstKey())))
+                .thenApply(added -> added ? RecordCommit.Outcome.STORED_AT_MAJORITY : RecordCommit.Outcome.REJECTED);
+    }
+
+    @Override
+    public CompletionStage<RecordReader> barrier() {
+        return catchUp().thenApply(done -> RecordReader.of(this));
+    }
+
+    @Override
+    public boolean carriesPins() {
+        return false;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return !isCaughtUp();
     }
 
     @Override
@@ -329,12 +356,6 @@ public final class RaftConsensus extends StoredRecords
     @Override
     public boolean checksConditions() {
         return true;
-    }
-
-    @Override
-    public CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
-        RecordChange change = new RecordChange(record.table(), record.key(), record.value(), 0);
-        return asWriter(running -> running.write(new ConditionalRecord(change, prefix, expectedKey)));
     }
 
     @Override

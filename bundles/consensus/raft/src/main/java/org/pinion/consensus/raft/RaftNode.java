@@ -235,7 +235,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     CompletionStage<Void> write(RecordCommand change) {
         CompletableFuture<RecordCommand> onLane = new CompletableFuture<>();
         CompletionStage<Void> written = onLane.thenCompose(command -> {
-            records.checkSpace(command.change());
+            command.changes().forEach(records::checkSpace);
             return recordWrites.submit(command);
         });
         return lane.executeAlways(() -> onLane.complete(change))
@@ -308,7 +308,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     @Override
     public boolean isAppliedEarly(LogCommand change) {
         try {
-            return change instanceof RecordCommand command && records.isAppliedEarly(command.change());
+            return change instanceof RecordCommand command
+                    && command.changes().stream().allMatch(records::isAppliedEarly);
         } catch (ClusterException unreadable) {
             return false;
         }

@@ -249,6 +249,7 @@ class RaftRecordsTest {
     void aBarrierShowsAWriteAtAFollowerAndOneOfConcurrentConditionalWritesWins() {
         try (TestCluster cluster = new TestCluster(folder)) {
             List<TestPeer> peers = List.of(cluster.start("a"), cluster.start("b"), cluster.start("c"));
+            peers.forEach(peer -> put(peer, "writable"));
             for (int round = 0; round < 20; round++) {
                 String prefix = "lock" + round + "/";
                 put(peers.get(round % 3), prefix + "z");

@@ -16,6 +16,7 @@ package org.pinion.consensus.crdt.records;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
@@ -24,6 +25,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.internal.MemberAgreement;
 
 /** Opens the real {@link RecordLog} to the simulator, which carries its pages without streams. */
@@ -38,12 +40,12 @@ public final class SimulatedRecordLog {
             TrustPolicy policy,
             Supplier<MemberAgreement> agreement,
             BooleanSupplier joined) {
-        log = new RecordLog(store, new RecordTrust(self, policy, agreement, joined));
+        log = new RecordLog(store, new RecordTrust(self, policy, agreement, joined), feed.counters());
         this.feed = feed;
     }
 
-    public void write(RecordChange change, long nowMillis) {
-        feed.changed(log.write(List.of(change), nowMillis));
+    public void write(List<RecordChange> changes, long nowMillis) {
+        feed.changed(log.write(changes, nowMillis));
     }
 
     /** Does what a peer does every few seconds, and returns whether there were provisional changes. */
@@ -91,6 +93,7 @@ public final class SimulatedRecordLog {
         return new Quorum(
                 majority::catchUp,
                 majority::replicate,
+                majority::acknowledge,
                 () -> 1 + majority.otherVoters().size());
     }
 
@@ -98,5 +101,6 @@ public final class SimulatedRecordLog {
     public record Quorum(
             Supplier<CompletionStage<Void>> catchUp,
             Supplier<CompletionStage<Void>> replicate,
+            Function<RecordCommit.Durability, CompletionStage<RecordCommit.Outcome>> acknowledge,
             Supplier<Integer> voters) {}
 }

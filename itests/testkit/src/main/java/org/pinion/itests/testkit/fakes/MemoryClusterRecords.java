@@ -32,13 +32,16 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.records.RecordReader;
 
 /**
  * Cluster records in memory. The peers of a test share one instance. A write completes at once, and notifies the listeners on
  * the caller's thread. Thread-safe.
  */
-public final class MemoryClusterRecords implements ClusterRecords, RecordChanges {
+public final class MemoryClusterRecords implements ClusterRecords, RecordCommits, RecordChanges {
     private static final Comparator<String> BY_BYTES =
             Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
@@ -60,6 +63,7 @@ public final class MemoryClusterRecords implements ClusterRecords, RecordChanges
         List<RecordListener> registered = new Parts(services.context()).all(RecordListener.class, () -> {});
         listen((table, key) -> registered.forEach(listener -> listener.changed(table, key)));
         services.put(ClusterRecords.class, this);
+        services.put(RecordCommits.class, this);
         return this;
     }
 
@@ -70,27 +74,64 @@ public final class MemoryClusterRecords implements ClusterRecords, RecordChanges
 
     @Override
     public CompletionStage<Void> put(String table, String key, byte[] value) {
-        return write(table, key, new ClusterRecord(table, key, value));
+        return write(new RecordCommit.Write(table, key, value));
     }
 
     @Override
     public CompletionStage<Void> delete(String table, String key) {
-        return write(table, key, null);
+        return write(new RecordCommit.Write(table, key, null));
     }
 
-    private CompletionStage<Void> write(String table, String key, @Nullable ClusterRecord record) {
-        ClusterRecord.check(table, key, 0);
-        String reason = unavailable;
+    private CompletionStage<Void> write(RecordCommit.Write write) {
+        return commit(new RecordCommit(List.of(write), RecordCommit.Durability.LOCAL))
+                .thenAccept(stored -> {});
+    }
+
+    @Override
+    public CompletionStage<RecordCommit.Outcome> commit(RecordCommit commit) {
+        String reason = commit.pins().isEmpty() ? unavailable : "these records cannot carry pins";
         if (reason != null) {
             return CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, reason));
         }
         synchronized (this) {
-            tables.computeIfAbsent(table, name -> new TreeMap<>(BY_BYTES)).compute(key, (same, old) -> record);
-            tables.values().removeIf(Map::isEmpty);
-            changes.add(new Change(table, key));
+            if (!commit.conditions().stream().allMatch(this::holds)) {
+                return CompletableFuture.completedFuture(RecordCommit.Outcome.REJECTED);
+            }
+            commit.writes().forEach(this::apply);
         }
-        listeners.forEach(listener -> listener.changed(table, key));
-        return CompletableFuture.completedFuture(null);
+        commit.writes().forEach(write -> listeners.forEach(listener -> listener.changed(write.table(), write.key())));
+        return CompletableFuture.completedFuture(RecordCommit.Outcome.STORED_AT_MAJORITY);
+    }
+
+    private boolean holds(RecordCommit.Condition condition) {
+        List<String> first = scan(condition.table(), condition.prefix())
+                .map(ClusterRecord::key)
+                .take(1);
+        return condition.firstKey().equals(first.isEmpty() ? "" : first.get(0));
+    }
+
+    private void apply(RecordCommit.Write write) {
+        byte[] value = write.value();
+        ClusterRecord record = value == null ? null : new ClusterRecord(write.table(), write.key(), value);
+        tables.computeIfAbsent(write.table(), name -> new TreeMap<>(BY_BYTES))
+                .compute(write.key(), (same, old) -> record);
+        tables.values().removeIf(Map::isEmpty);
+        changes.add(new Change(write.table(), write.key()));
+    }
+
+    @Override
+    public CompletionStage<RecordReader> barrier() {
+        return CompletableFuture.completedFuture(RecordReader.of(this));
+    }
+
+    @Override
+    public boolean carriesPins() {
+        return false;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return false;
     }
 
     @Override

@@ -53,10 +53,12 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordQuorum;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.toolkit.internal.MemberAgreement;
 import org.slf4j.Logger;
@@ -70,11 +72,18 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         name = "org.pinion.consensus.crdt.records",
-        service = {ClusterRecords.class, RecordSync.class, RecordQuorum.class, ProblemSource.class, FigureSource.class},
+        service = {
+            ClusterRecords.class,
+            RecordSync.class,
+            RecordQuorum.class,
+            RecordCommits.class,
+            ProblemSource.class,
+            FigureSource.class
+        },
         immediate = true,
         configurationPid = "org.pinion.consensus.crdt",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class CrdtRecords extends StoredRecords implements RecordSync, RecordQuorum, ProblemSource, FigureSource {
+public final class CrdtRecords extends StoredRecords implements RecordSync, ProblemSource, FigureSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
     private static final String BEHIND = "records-behind";
     private static final Duration BEHIND_PATIENCE = Duration.ofMinutes(1);
@@ -196,8 +205,10 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Reco
             return;
         }
         try {
-            RecordLog log =
-                    new RecordLog(now.store(), new RecordTrust(host.id(), now.trust(), agreement::now, () -> joined));
+            RecordLog log = new RecordLog(
+                    now.store(),
+                    new RecordTrust(host.id(), now.trust(), agreement::now, () -> joined),
+                    feed.counters());
             replica = new RecordReplica(
                     new RecordSession(lane, log, now.trust(), now.cluster().name(), executors::nanoTime, () -> joined),
                     host,
@@ -231,12 +242,20 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Reco
         return store == null || policy == null || named == null ? null : new Dependencies(store, policy, named);
     }
 
-    private void write(List<RecordChange> changes) {
+    private boolean write(List<RecordCommit> commits) {
         RecordReplica running = replica;
         if (running == null) {
             throw PendingRecords.stopping();
         }
-        running.write(changes, executors.clock().millis());
+        if (!commits.get(0).conditions().stream().allMatch(condition -> RecordRows.holds(store(), condition))) {
+            return false;
+        }
+        running.write(
+                commits.stream()
+                        .flatMap(commit -> RecordChange.of(commit).stream())
+                        .toList(),
+                executors.clock().millis());
+        return true;
     }
 
     @Override
@@ -245,8 +264,32 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Reco
     }
 
     @Override
-    protected CompletionStage<Void> replicate(RecordChange change) {
-        return pending.submit(change);
+    protected RecordFeed recordFeed() {
+        return feed;
+    }
+
+    @Override
+    protected CompletionStage<RecordCommit.Outcome> submit(RecordCommit commit) {
+        return pending.submit(commit)
+                .thenCompose(stored -> stored
+                        ? majority.acknowledge(commit.durability())
+                        : CompletableFuture.completedFuture(RecordCommit.Outcome.REJECTED));
+    }
+
+    @Override
+    public CompletionStage<RecordReader> barrier() {
+        return catchUp().thenApply(done -> RecordReader.of(this));
+    }
+
+    @Override
+    public boolean carriesPins() {
+        return false;
+    }
+
+    @Override
+    public boolean isBehind() {
+        RecordReplica running = replica;
+        return running != null && running.status().failure() != null;
     }
 
     private LogProgress progress() {
@@ -282,28 +325,6 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Reco
     @Override
     public boolean checksConditions() {
         return voters() == 1;
-    }
-
-    @Override
-    public CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
-        CompletableFuture<Void> onLane = new CompletableFuture<>();
-        CompletionStage<Boolean> added = onLane.thenApply(turn -> {
-            Optional<String> obstacle = checksConditions()
-                    ? unavailable()
-                    : Optional.of(
-                            "a CRDT cluster of several members cannot check the condition of a write; use Raft for that");
-            if (obstacle.isPresent()) {
-                throw new ClusterException(ErrorCode.NOT_SUPPORTED, obstacle.get());
-            }
-            boolean isFirst = RecordRows.isFirst(store(), record.table(), prefix, expectedKey);
-            if (isFirst) {
-                write(List.of(new RecordChange(record.table(), record.key(), record.value(), 0)));
-            }
-            return isFirst;
-        });
-        return lane.executeAlways(() -> onLane.complete(null))
-                ? added
-                : CompletableFuture.failedFuture(PendingRecords.stopping());
     }
 
     @Override

@@ -17,13 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.pinion.consensus.common.Answers;
-import org.pinion.consensus.common.RecordChange;
+import java.util.function.Predicate;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.records.RecordCommit;
 
 /** The bounded queue of this peer's writes. Those that arrive during an fsync share the next one. Thread-safe. */
 final class PendingRecords {
@@ -31,30 +29,37 @@ final class PendingRecords {
     private static final int MAX_BYTES = 16 << 20;
 
     private final Lane lane;
-    private final Consumer<List<RecordChange>> writer;
-    private List<RecordChange> changes = new ArrayList<>();
-    private List<CompletableFuture<Void>> callers = new ArrayList<>();
+    private final Predicate<List<RecordCommit>> writer;
+    private List<Pending> queue = new ArrayList<>();
+    private int writes;
     private int bytes;
 
-    /** {@code writer} runs on the lane, and throws if the changes were not written. */
-    PendingRecords(Lane lane, Consumer<List<RecordChange>> writer) {
+    private record Pending(RecordCommit commit, CompletableFuture<Boolean> stored) {}
+
+    /**
+     * {@code writer} runs on the lane, and throws if the commits were not written. It gets a commit with conditions alone, and returns whether
+     * they held.
+     */
+    PendingRecords(Lane lane, Predicate<List<RecordCommit>> writer) {
         this.lane = lane;
         this.writer = writer;
     }
 
-    CompletionStage<Void> submit(RecordChange change) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
+    /** Completes with true when the commit is durable here, and with false if a condition did not hold. */
+    CompletionStage<Boolean> submit(RecordCommit commit) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
         boolean first;
         synchronized (this) {
-            if (changes.size() >= MAX_WRITES || bytes >= MAX_BYTES) {
+            if (writes >= MAX_WRITES || bytes >= MAX_BYTES) {
                 return CompletableFuture.failedFuture(new ClusterException(
                         ErrorCode.UNAVAILABLE,
-                        changes.size() + " cluster records are already waiting to be written; try again"));
+                        writes + " cluster records are already waiting to be written; try again"));
             }
-            first = changes.isEmpty();
-            changes.add(change);
-            callers.add(done);
-            bytes += change.bytes();
+            first = queue.isEmpty();
+            queue.add(new Pending(commit, done));
+            writes += commit.writes().size();
+            bytes +=
+                    commit.writes().stream().mapToInt(RecordCommit.Write::bytes).sum();
         }
         if (first && !lane.executeAlways(() -> drain(writer))) {
             failAll();
@@ -74,33 +79,42 @@ final class PendingRecords {
                 ErrorCode.UNAVAILABLE, "the record was not written: the consensus or the datastore is stopping");
     }
 
-    private void drain(Consumer<List<RecordChange>> target) {
-        List<RecordChange> group;
-        List<CompletableFuture<Void>> waiting;
+    private void drain(Predicate<List<RecordCommit>> target) {
+        List<Pending> taken;
         synchronized (this) {
-            group = changes;
-            waiting = callers;
-            changes = new ArrayList<>();
-            callers = new ArrayList<>();
+            taken = queue;
+            queue = new ArrayList<>();
+            writes = 0;
             bytes = 0;
         }
-        ClusterException failure = attempt(target, group);
-        if (failure == null || failure.code() != ErrorCode.STORAGE || group.size() == 1) {
-            Answers.completeNow(waiting, failure);
-            return;
-        }
-        // A full disk has refused the group, but takes those changes that may use its reserve.
-        for (int i = 0; i < group.size(); i++) {
-            Answers.completeNow(List.of(waiting.get(i)), attempt(target, List.of(group.get(i))));
+        for (int from = 0; from < taken.size(); ) {
+            int to = from + 1;
+            while (to < taken.size() && isUnconditional(taken.get(from)) && isUnconditional(taken.get(to))) {
+                to++;
+            }
+            write(target, taken.subList(from, to));
+            from = to;
         }
     }
 
-    private static @Nullable ClusterException attempt(Consumer<List<RecordChange>> target, List<RecordChange> group) {
+    private static boolean isUnconditional(Pending pending) {
+        return pending.commit.conditions().isEmpty();
+    }
+
+    private static void write(Predicate<List<RecordCommit>> target, List<Pending> group) {
+        boolean stored;
         try {
-            target.accept(group);
-            return null;
+            stored = target.test(group.stream().map(Pending::commit).toList());
         } catch (RuntimeException e) {
-            return ClusterException.of(e);
+            ClusterException failure = ClusterException.of(e);
+            if (failure.code() == ErrorCode.STORAGE && group.size() > 1) {
+                // A full disk has refused the group, but takes those commits that may use its reserve.
+                group.forEach(pending -> write(target, List.of(pending)));
+            } else {
+                group.forEach(pending -> pending.stored.completeExceptionally(failure));
+            }
+            return;
         }
+        group.forEach(pending -> pending.stored.complete(stored));
     }
 }

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
-import org.pinion.consensus.common.RecordJournal;
+import org.pinion.consensus.common.RecordCounters;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.records.ProvisionalRecords.Mark;
 import org.pinion.consensus.crdt.support.Removals;
@@ -44,7 +44,11 @@ final class ProvisionalRecordResolver {
     private final ProvisionalRecords provisional;
     private int rewinds;
 
-    ProvisionalRecordResolver(Datastore store, RecordLogRows rows, ProvisionalRecords provisional) {
+    private final RecordCounters counters;
+
+    ProvisionalRecordResolver(
+            Datastore store, RecordLogRows rows, ProvisionalRecords provisional, RecordCounters counters) {
+        this.counters = counters;
         this.store = store;
         this.rows = rows;
         this.provisional = provisional;
@@ -138,9 +142,9 @@ final class ProvisionalRecordResolver {
                 if (changes.isEmpty()) {
                     rows.commit(batch, last);
                 } else {
-                    new RecordJournal(store).stage(batch, changes);
                     rows.stageRewind(batch);
-                    rows.commit(batch, last);
+                    long end = last;
+                    counters.write(store, batch, changes, () -> rows.commit(batch, end));
                     changed.accept(changes);
                 }
             }

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
-import org.pinion.consensus.common.RecordJournal;
+import org.pinion.consensus.common.RecordCounters;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.records.ProvisionalRecords.Mark;
@@ -54,12 +54,15 @@ final class RecordLog {
     private final ProvisionalRecords provisional;
     private final ProvisionalRecordResolver resolver;
 
-    RecordLog(Datastore store, RecordTrust trust) {
+    private final RecordCounters counters;
+
+    RecordLog(Datastore store, RecordTrust trust, RecordCounters counters) {
+        this.counters = counters;
         this.store = store;
         this.trust = trust;
         rows = new RecordLogRows(store);
         provisional = new ProvisionalRecords(store);
-        resolver = new ProvisionalRecordResolver(store, rows, provisional);
+        resolver = new ProvisionalRecordResolver(store, rows, provisional, counters);
     }
 
     /**
@@ -233,8 +236,8 @@ final class RecordLog {
         if (staged.isEmpty()) {
             store.write(batch, Durability.LATER); // A position that a crash loses only causes a page to be read again.
         } else {
-            new RecordJournal(store).stage(batch, applied);
-            rows.commit(batch, last);
+            long end = last;
+            counters.write(store, batch, applied, () -> rows.commit(batch, end));
         }
         return applied;
     }

@@ -31,6 +31,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.query.PeerOutcome;
@@ -86,6 +87,18 @@ final class RecordMajority {
 
     CompletionStage<Void> replicate() {
         return askMajority(Rounds::writes);
+    }
+
+    /** Waits until a commit that this peer has just stored is as durable as it has asked for. */
+    CompletionStage<RecordCommit.Outcome> acknowledge(RecordCommit.Durability durability) {
+        if (durability == RecordCommit.Durability.LOCAL) {
+            return CompletableFuture.completedFuture(RecordCommit.Outcome.STORED_LOCALLY);
+        }
+        CompletionStage<RecordCommit.Outcome> replicated =
+                replicate().thenApply(done -> RecordCommit.Outcome.STORED_AT_MAJORITY);
+        return durability == RecordCommit.Durability.MAJORITY
+                ? replicated
+                : replicated.exceptionally(noMajority -> RecordCommit.Outcome.STORED_LOCALLY);
     }
 
     /** The members beside this one. An offline member counts, whatever it may run. */

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordCounters;
 import org.pinion.consensus.common.RecordJournal;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.MemoryStore;
@@ -61,7 +62,8 @@ class RecordLogTest {
                         self,
                         new TrustedPeers(self, TestPeer.settings(Map.of("trusted.peers", "*"))),
                         () -> null,
-                        () -> true));
+                        () -> true),
+                new RecordCounters());
     }
 
     /** A log on a peer that trusts {@link #A} and {@link #B}, and has not heard the other members. */
@@ -73,7 +75,7 @@ class RecordLogTest {
         PeerId self = TestPeer.newId();
         TrustedPeers trust = new TrustedPeers(self, TestPeer.settings(Map.of("trusted.peers", self.toString())));
         List.of(A, B).forEach(trust::trust);
-        return new RecordLog(disk, new RecordTrust(self, trust, () -> members, () -> true));
+        return new RecordLog(disk, new RecordTrust(self, trust, () -> members, () -> true), new RecordCounters());
     }
 
     private static RecordChange change(String key, @Nullable String value) {
@@ -202,7 +204,8 @@ class RecordLogTest {
         MemoryStore disk = new MemoryStore();
         PeerId self = TestPeer.newId();
         TrustedPeers trust = new TrustedPeers(self, TestPeer.settings(Map.of("trusted.peers", B.toString())));
-        RecordLog remover = new RecordLog(disk, new RecordTrust(self, trust, () -> null, () -> joined));
+        RecordLog remover =
+                new RecordLog(disk, new RecordTrust(self, trust, () -> null, () -> joined), new RecordCounters());
         remover.write(List.of(removalOf(A)), 3);
 
         assertThat(copy(unaware, B, remover)).contains("x");

@@ -19,15 +19,15 @@ import java.util.List;
 import org.pinion.consensus.common.RecordChange;
 
 /**
- * One change of a cluster record. Earlier releases cannot apply its entries, so they never share an entry with pins.
+ * The changes of one commit. Earlier releases cannot apply its entries, so they never share an entry with pins.
  *
  * <pre>
  * entry: | version 2 | {@link RecordChange} | ...
  * </pre>
  *
- * @param change the change; the log orders it, so its clock is unused
+ * @param changes the changes; the log orders them, so their clocks are unused
  */
-public record RecordCommand(RecordChange change) implements LogCommand {
+public record RecordCommand(List<RecordChange> changes) implements LogCommand {
     private static final int VERSION = 2;
 
     /** Whether an entry holds changes of records. */
@@ -47,16 +47,16 @@ public record RecordCommand(RecordChange change) implements LogCommand {
 
     @Override
     public String subject() {
-        return "record " + change.table() + "/" + change.key();
+        return "record " + changes.get(0).table() + "/" + changes.get(0).key();
     }
 
     @Override
     public int bytes() {
-        return change.bytes();
+        return changes.stream().mapToInt(RecordChange::bytes).sum();
     }
 
     @Override
     public void writeTo(ByteArrayOutputStream out) {
-        out.writeBytes(change.encode());
+        changes.forEach(change -> out.writeBytes(change.encode()));
     }
 }

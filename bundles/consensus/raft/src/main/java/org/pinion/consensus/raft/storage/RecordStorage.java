@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
-import org.pinion.consensus.common.RecordJournal;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -81,8 +80,10 @@ public final class RecordStorage {
 
     /** Applies the changes of a log entry, together with what the batch already holds. */
     public void apply(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
-        new RecordJournal(storage.store()).stage(batch, changes);
-        applyRows(batch, changes, write);
+        applyRows(
+                batch,
+                changes,
+                staged -> feed.counters().write(storage.store(), staged, changes, () -> write.accept(staged)));
     }
 
     private void applyRows(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
@@ -94,7 +95,9 @@ public final class RecordStorage {
 
     /** Durably applies the withdrawals of a committed entry before its turn. Applying the entry later gives the same result. */
     public void applyUrgent(List<RecordChange> changes) {
-        List<RecordChange> urgent = policies().urgent(changes);
+        List<RecordChange> urgent = policies().urgent(changes).stream()
+                .filter(change -> !feed.counters().isCounted(storage.store(), change.table()))
+                .toList();
         if (!urgent.isEmpty()) {
             // The journal gets them in their turn: a blocked batch may hold its next sequence numbers.
             applyRows(new WriteBatch(), urgent, batch -> storage.store().write(batch, Durability.SYNC));
@@ -149,8 +152,7 @@ public final class RecordStorage {
 
     private void replace(Cursor<RecordChange> records, Consumer<WriteBatch> write) {
         RecordRows.replace(storage.store(), records, choice, (batch, changes) -> {
-            new RecordJournal(storage.store()).stage(batch, changes);
-            write.accept(batch);
+            feed.counters().write(storage.store(), batch, changes, () -> write.accept(batch));
             feed.changed(changes);
         });
     }

@@ -27,6 +27,7 @@ import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.membership.RecordGate;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.records.RecordCommit;
 
 /** Appends all changes of records at the leader, and checks the conditional ones under the same lock. Thread-safe; methods block on the disk. */
 public final class LeaderRecordWrites {
@@ -69,11 +70,14 @@ public final class LeaderRecordWrites {
         String table = write.change().table();
         boolean conflicts = unapplied.keys().stream()
                 .anyMatch(name -> name.table.equals(table) && name.key.startsWith(write.prefix()));
-        if (conflicts || !RecordRows.isFirst(store, table, write.prefix(), write.expectedKey())) {
+        if (conflicts
+                || !RecordRows.holds(store, new RecordCommit.Condition(table, write.prefix(), write.expectedKey()))) {
             return unapplied.rejection(timeout);
         }
         unapplied.requireLeader();
-        return commit(new RequestId(client, ++requests), LogCommand.encode(List.of(new RecordCommand(write.change()))))
+        return commit(
+                        new RequestId(client, ++requests),
+                        LogCommand.encode(List.of(new RecordCommand(List.of(write.change())))))
                 .thenApply(index -> new ConditionalResponse(index, BitSet.valueOf(new long[] {1})));
     }
 }

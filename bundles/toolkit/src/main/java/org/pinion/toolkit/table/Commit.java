@@ -1,0 +1,114 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.toolkit.table;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.pinion.common.Waits;
+import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommit.Durability;
+import org.pinion.spi.records.RecordCommit.Outcome;
+import org.pinion.spi.records.RecordCommits;
+
+/** Collects the changes of one {@link RecordCommit}. Of two changes of a row, the later one counts. For one thread. */
+public final class Commit {
+    private final Part<RecordCommits> service;
+    private final Map<List<String>, RecordCommit.Write> writes = new LinkedHashMap<>();
+    private final Map<TableRows<?>, List<String>> changedKeys = new LinkedHashMap<>();
+    private final Map<TableRows<?>, Runnable> declarations = new HashMap<>();
+    private final List<RecordCommit.Condition> conditions = new ArrayList<>();
+    private final List<PinWrite> pins = new ArrayList<>();
+
+    Commit(Part<RecordCommits> service) {
+        this.service = service;
+    }
+
+    /** Adds or replaces a row. The first row of a table brings the table's declared policy along. */
+    public <R> Commit put(TableRows<R> rows, String key, R row) {
+        rows.missingPolicy().ifPresent(policy -> {
+            add(policy);
+            declarations.put(rows, rows.policyRecorder());
+        });
+        return change(rows, key, rows.table.codec.encode(row));
+    }
+
+    /** Deletes a row if it exists. */
+    public Commit delete(TableRows<?> rows, String key) {
+        return change(rows, key, null);
+    }
+
+    private Commit change(TableRows<?> rows, String key, byte @Nullable [] value) {
+        add(new RecordCommit.Write(rows.table.name, key, value));
+        changedKeys.computeIfAbsent(rows, none -> new ArrayList<>()).add(key);
+        return this;
+    }
+
+    private void add(RecordCommit.Write write) {
+        writes.put(List.of(write.table(), write.key()), write);
+    }
+
+    /** Adds a {@linkplain RecordCommit.Condition condition}. An empty {@code firstKey} requires that there is no key under the prefix. */
+    public Commit requireFirstKey(TableRows<?> rows, String prefix, String firstKey) {
+        conditions.add(new RecordCommit.Condition(rows.table.name, prefix, firstKey));
+        return this;
+    }
+
+    /** Adds a change of the pin set, where {@link RecordCommits#carriesPins} allows that. */
+    public Commit pin(PinWrite write) {
+        pins.add(write);
+        return this;
+    }
+
+    /** The number of its writes, for a caller that has to stay within {@link RecordCommit#MAX_WRITES}. */
+    public int size() {
+        return writes.size();
+    }
+
+    /** The size of its writes, for a caller that has to stay within {@link RecordCommit#MAX_BYTES}. */
+    public int bytes() {
+        return writes.values().stream().mapToInt(RecordCommit.Write::bytes).sum();
+    }
+
+    /**
+     * Commits, and blocks until the outcome is known and the views of the tables show what this peer has.
+     *
+     * @throws IllegalArgumentException if it is empty or beyond a limit
+     * @throws ClusterException as {@link RecordCommits#commit} fails, or {@code TIMEOUT} after 30 s, when it may still take effect
+     */
+    public Outcome commit(Durability durability) {
+        Outcome outcome = Waits.await(
+                commitAsync(durability), TableRows.TIMEOUT, "writing the records, which may still take effect,");
+        changedKeys.forEach(TableRows::refreshView);
+        return outcome;
+    }
+
+    /** As {@link #commit} without blocking. The views follow shortly after the stage, whose completions must not block. */
+    public CompletionStage<Outcome> commitAsync(Durability durability) {
+        RecordCommit commit = new RecordCommit(List.copyOf(writes.values()), durability, conditions, pins);
+        List<Runnable> recorders = List.copyOf(declarations.values());
+        return service.call(commits -> commits.commit(commit)).thenApply(outcome -> {
+            if (outcome != Outcome.REJECTED) {
+                recorders.forEach(Runnable::run);
+            }
+            return outcome;
+        });
+    }
+}

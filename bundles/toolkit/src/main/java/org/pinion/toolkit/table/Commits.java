@@ -1,0 +1,54 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.toolkit.table;
+
+import org.pinion.common.Waits;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCommits;
+import org.pinion.spi.records.RecordReader;
+
+/**
+ * Writes rows of several tables atomically, and reads them consistently, through {@link RecordCommits}. Any thread.
+ *
+ * <pre>{@code
+ * RecordReader reader = commits.barrier();
+ * Note note = drafts.through(reader).get(key).orElseThrow();
+ * commits.begin().delete(drafts, key).put(notes, key, note).commit(RecordCommit.Durability.MAJORITY);
+ * }</pre>
+ */
+public final class Commits {
+    private final Part<RecordCommits> service;
+
+    /** Works until the parts are closed. */
+    public Commits(Parts parts) {
+        service = parts.of(RecordCommits.class);
+    }
+
+    /** An empty commit. */
+    public Commit begin() {
+        return new Commit(service);
+    }
+
+    /** Blocks for a {@linkplain RecordCommits#barrier read barrier}, for up to 30 s. Pass its reader to {@link TableRows#through}. */
+    public RecordReader barrier() {
+        return Waits.await(service.call(RecordCommits::barrier), TableRows.TIMEOUT, "reading from a majority");
+    }
+
+    /** As {@link RecordCommits#isBehind}, and true while that service is absent. Never blocks. */
+    public boolean isBehind() {
+        RecordCommits current = service.now();
+        return current == null || current.isBehind();
+    }
+}
