@@ -257,7 +257,8 @@ public final class Invitations implements EndpointProvider {
                 ? "the trust that " + peer + " got by invitation is withdrawn, but this peer still trusts everybody;"
                         + " replace \"*\" in consensus.crdt.trusted_peers on every peer"
                 : peer + " is no longer trusted; it still has the cluster secret and can read the pin set."
-                        + " New peers need an invitation or \"peers trust\" from now on";
+                        + " New peers need an invitation or \"peers trust\" from now on."
+                        + " Until a member hears of this, what the peer commits together with that member stands";
         return publish("invitation.distrusted", message);
     }
 

@@ -294,7 +294,7 @@ class PluginRolloutTest {
         cluster.peer(1).kill();
         cluster.peer(2).kill();
         cluster.run(A_WHILE);
-        cluster.peer(0).operator().removePeer(cluster.peer(2).id.toString());
+        cluster.peer(0).operator().forceRemoval(cluster.peer(2).id.toString());
         cluster.peer(0).kill();
         restart(1);
         restart(2);

@@ -87,6 +87,11 @@ public final class ClusterMembership implements MembershipSnapshot {
         return select(state -> !isSelf(state) && state.writes());
     }
 
+    /** The other members that can acknowledge a commit of records, online or not: neither followers nor peers of IPFS Cluster. */
+    public SortedSet<PeerId> otherVoters() {
+        return select(state -> state.writes() && isAnnouncedWriter(state.peer()));
+    }
+
     /** The other peers of this cluster that are in the {@link MemberList}, including followers. */
     public SortedSet<PeerId> remembered() {
         return select(state -> isRemembered(state) && state.isInCluster());

@@ -121,12 +121,16 @@ final class CrdtRemovals {
         });
     }
 
-    /** Forgets and distrusts a member, and returns what the operator has to know. */
-    String remove(PeerId peer, boolean running) {
+    /** Forgets and distrusts a member. */
+    void remove(PeerId peer, boolean running) {
         checkRemovable(peer);
-        boolean secretAdmits = config.get().joining().admitsBySecret() && !tables.hasAdmissionEnded();
         members.remove(peer, running, true);
         notices.send();
+    }
+
+    /** What the operator has to know after {@link #remove}. */
+    String notice(boolean running) {
+        boolean secretAdmits = config.get().joining().admitsBySecret() && !tables.hasAdmissionEnded();
         return (snapshots.snapshot().trustsEverybody()
                         ? "removed, but consensus.crdt.trusted_peers is \"*\", so it can still write and is a member again if it restarts"
                         : "removed and distrusted")

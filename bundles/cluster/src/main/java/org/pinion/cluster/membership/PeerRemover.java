@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.BlockingWaits;
 import org.pinion.cluster.common.LocalPeer;
@@ -65,6 +67,7 @@ final class PeerRemover implements PeerRemoval {
     private final MemberSnapshots members;
     private final CrdtRemovals crdt;
     private final RemovalCatchUp catchUp;
+    private final RemovalQuorum witnesses;
     private final Consumer<PeerId> forget;
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
@@ -84,6 +87,7 @@ final class PeerRemover implements PeerRemoval {
         members = MemberSnapshots.of(peer);
         this.crdt = crdt;
         this.catchUp = catchUp;
+        witnesses = new RemovalQuorum(peer, catchUp);
         this.forget = forget;
     }
 
@@ -260,6 +264,7 @@ final class PeerRemover implements PeerRemoval {
                 step = null;
                 return;
             }
+            checkWitnesses();
             checkSecrets();
             PeerEvacuation mover = evacuation(peer);
             reachable = isReachable(peer);
@@ -279,6 +284,12 @@ final class PeerRemover implements PeerRemoval {
             }
             catchUp(peer);
             return !catchUp.hasLeftConfiguration(peer);
+        }
+
+        private void checkWitnesses() {
+            if (!force && crdt.covers(peer)) {
+                witnesses.requireReachable(peer);
+            }
         }
 
         private void checkSecrets() {
@@ -308,13 +319,14 @@ final class PeerRemover implements PeerRemoval {
         /** The last pass follows the removal, to catch pins allocated until then; a peer that removes itself cannot wait. */
         private void remove(PeerEvacuation mover) {
             if (!force) {
-                // The peer may have sealed a key during the probe or the drain.
+                // During the probe or the drain, members may have stopped, and the peer may have sealed a key.
+                checkWitnesses();
                 checkSecrets();
             }
             if (!peer.equals(self)) {
                 endMembership();
             }
-            boolean gone = force || (peer.equals(self) ? hasMembers : refusal == null);
+            boolean gone = force || (peer.equals(self) ? hasMembers : refusal == null || crdt.covers(peer));
             PeerEvacuation.Job pass = mover.reallocate(peer, gone, drain != null);
             lastPass = pass;
             Progress before = progress;
@@ -346,10 +358,7 @@ final class PeerRemover implements PeerRemoval {
 
         private void endMembership() {
             if (crdt.covers(peer)) {
-                String notice =
-                        crdt.remove(peer, reachable) + (progress.notice().isEmpty() ? "" : "; " + progress.notice());
-                progress = new Progress(progress.moved(), 0, progress.underReplicated(), false, notice);
-                forget.accept(peer);
+                endCrdtMembership();
                 return;
             }
             try {
@@ -366,6 +375,21 @@ final class PeerRemover implements PeerRemoval {
             if (!peer.equals(self) && (refusal == null || !reachable)) {
                 forget.accept(peer);
             }
+        }
+
+        private void endCrdtMembership() {
+            Optional<String> doubt =
+                    witnesses.carryOut(peer, () -> crdt.remove(peer, reachable), PeerRemover.this::pause);
+            if (doubt.isPresent() && !force) {
+                refusal = new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        peer + " is removed at this peer, but " + doubt.get() + ". Run the removal again");
+            }
+            String notice = Stream.of(crdt.notice(reachable), force ? doubt.orElse("") : "", progress.notice())
+                    .filter(text -> !text.isEmpty())
+                    .collect(Collectors.joining("; "));
+            progress = new Progress(progress.moved(), 0, progress.underReplicated(), false, notice);
+            forget.accept(peer);
         }
 
         @Override

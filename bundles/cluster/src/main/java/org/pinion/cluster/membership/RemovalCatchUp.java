@@ -15,7 +15,9 @@ package org.pinion.cluster.membership;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -93,6 +95,19 @@ final class RemovalCatchUp {
                 pin.map(Pin::timestamp).map(Instant::getEpochSecond).orElse(null),
                 digest,
                 history);
+    }
+
+    /** The {@link RemovalState#digest} of each of these peers that responds. It is empty for a release that has none. */
+    Map<PeerId, String> digestsOf(List<PeerId> peers) {
+        Map<PeerId, String> digests = new HashMap<>();
+        for (PeerOutcome<LastWrite> outcome : queries.askAll(peers, LAST_WRITE, Query.EMPTY)) {
+            if (!outcome.isUnknown()) {
+                digests.put(
+                        outcome.peer(),
+                        outcome.response().map(LastWrite::removals).orElse(""));
+            }
+        }
+        return digests;
     }
 
     /** Under Raft, waits for every committed write. */

@@ -76,7 +76,8 @@ class RemovedPeerTest {
         TestPeer c = withTheSecret("c").start("--bootstrap", a.clusterAddress());
         content.awaitOn(List.of(c));
         await(a, "/records/tables/members", c.id());
-        a.ctl("peers", "rm", c.id()).expectSuccess();
+        assertThat(a.ctl("peers", "rm", c.id()).err()).contains("Start 1 of b");
+        assertThat(a.ctl("peers", "rm", "--force", c.id()).expectSuccess()).contains("until b can hear of it");
         a.kill();
         c.kill();
 

@@ -46,7 +46,7 @@ class ConsecutiveRemovalsTest {
         cluster.settle();
         List.of(unaware, relay, removed).forEach(SimulatedPeer::kill);
         cluster.settle();
-        remover.operator().removePeer(removed.id.toString());
+        remover.operator().forceRemoval(removed.id.toString());
         remover.kill();
 
         List.of(relay, removed).forEach(SimulatedPeer::start);

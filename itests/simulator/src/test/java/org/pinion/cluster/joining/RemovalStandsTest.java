@@ -71,7 +71,7 @@ class RemovalStandsTest {
 
     private void joinAndRemove() {
         removed = join(remover);
-        remover.operator().removePeer(removed.id.toString());
+        remover.operator().forceRemoval(removed.id.toString());
     }
 
     private SimulatedPeer join(SimulatedPeer contact) {
@@ -116,7 +116,7 @@ class RemovalStandsTest {
         away.kill();
         removed.kill();
         cluster.settle();
-        remover.operator().removePeer(removed.id.toString());
+        remover.operator().forceRemoval(removed.id.toString());
     }
 
     private void returnWithoutTheRemover() {
@@ -356,7 +356,7 @@ class RemovalStandsTest {
         removed = join(remover);
         cluster.partition(remover.index);
         cluster.settle();
-        remover.operator().removePeer(removed.id.toString());
+        remover.operator().forceRemoval(removed.id.toString());
         write(removed, "added", "after");
         removed.operator().unpin(CID);
         cluster.settle();

@@ -131,8 +131,17 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
 
     /** As {@code peers rm}; returns the last report. */
     public PeerRemoval.Progress removePeer(String idOrName) {
+        return removePeer(idOrName, false);
+    }
+
+    /** As {@code peers rm --force}. */
+    public PeerRemoval.Progress forceRemoval(String idOrName) {
+        return removePeer(idOrName, true);
+    }
+
+    private PeerRemoval.Progress removePeer(String idOrName, boolean force) {
         List<PeerRemoval.Progress> reports = drain(
-                peer.get(PeerRemoval.class).start(peer.get(PeerNames.class).resolve(idOrName), false));
+                peer.get(PeerRemoval.class).start(peer.get(PeerNames.class).resolve(idOrName), force));
         return reports.get(reports.size() - 1);
     }
 

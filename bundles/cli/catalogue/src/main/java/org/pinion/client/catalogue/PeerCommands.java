@@ -73,10 +73,12 @@ final class PeerCommands {
                         also fails while moves are paused or outside their hours; running it again continues the drain.
 
                         Under raft the peer then leaves the cluster and its daemon stops. Under crdt all peers forget and \
-                        distrust it, and you stop its daemon. A peer of IPFS Cluster is only drained, and the command fails.
+                        distrust it, and you stop its daemon. Half of the members must be reachable, rounded up and not counting \
+                        that peer, or the command refuses. A peer of IPFS Cluster is only drained, and the command fails.
                         """,
                         List.of(Example.of("{} 12D3KooW…", "drains a peer and ends its membership")),
-                        List.of(Option.flag("do not wait for the pins to move; content can be lost", "force")),
+                        List.of(Option.flag(
+                                "do not wait for the pins to move or for other members; content can be lost", "force")),
                         PeerCommands::remove),
                 new Command<>(
                         "config diff",
