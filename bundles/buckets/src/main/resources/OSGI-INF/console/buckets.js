@@ -38,6 +38,8 @@ function bucketTable(rows) {
   return table(rows, {
     Bucket: ({name}) => link(name, name),
     User: ({user}) => h('span', {class: 'break'}, user || 'The operator'),
+    Objects: ({objects}) => String(objects),
+    Size: (row) => bytes(row.bytes),
     Copies: (row) => `${row.min_copies} to ${row.max_copies}`,
     Created: ({created}) => ago(created),
   }, 'There are no buckets. The command "ipfs-cluster-ctl s3 setup" prepares an S3 client to create one.');

@@ -35,20 +35,21 @@ record BucketCatalog(BucketsModule module) implements Buckets {
 
     @Override
     public List<Bucket> list(Caller caller) {
-        module.tables().catchUp();
-        return existing("").stream()
+        BucketReader reader = barrier(caller);
+        return reader
+                .buckets()
+                .scan("")
+                .filter(row -> mayUse(caller, row.bucket()) && reader.exists(row))
+                .take(MAX_ROWS)
+                .stream()
                 .map(BucketRow::bucket)
-                .filter(bucket -> mayUse(caller, bucket))
                 .sorted(Comparator.comparing(Bucket::name))
                 .toList();
     }
 
-    private List<BucketRow> existing(String prefix) {
-        return module.tables()
-                .buckets()
-                .scan(prefix)
-                .filter(module.tables()::exists)
-                .take(MAX_ROWS);
+    /** The one barrier of a request. */
+    private BucketReader barrier(Caller caller) {
+        return module.tables().barrier();
     }
 
     private static boolean mayUse(Caller caller, Bucket bucket) {
@@ -88,24 +89,23 @@ record BucketCatalog(BucketsModule module) implements Buckets {
         if (!isListed(caller, name)) {
             throw denied(name);
         }
-        BucketTables tables = module.tables();
-        tables.catchUp();
         String user = userOf(caller);
-        BucketRow row = choose(caller, name).orElseGet(() -> add(user, name));
+        BucketRow row = choose(barrier(caller), caller, name).orElse(null);
+        if (row == null) {
+            return add(user, name).bucket();
+        }
         if (!row.bucket().user().equals(user)) {
             throw new BucketException(
                     BucketException.Reason.BUCKET_ALREADY_EXISTS,
                     "another user has the bucket " + name + "; choose another name");
         }
-        tables.replicate();
+        // The earlier creation may have failed to reach a majority.
+        module.tables().replicate();
         return row.bucket();
     }
 
     private BucketRow add(String user, String name) {
-        if (existing("").stream()
-                        .filter(row -> row.bucket().user().equals(user))
-                        .count()
-                >= MAX_BUCKETS_OF_USER) {
+        if (module.usage().bucketsOf(user) >= MAX_BUCKETS_OF_USER) {
             throw new BucketException(
                     BucketException.Reason.TOO_MANY_BUCKETS,
                     "a user may have " + MAX_BUCKETS_OF_USER + " buckets; delete one, or use prefixes");
@@ -113,14 +113,14 @@ record BucketCatalog(BucketsModule module) implements Buckets {
         int min = Math.min(MIN_COPIES, module.tables().quorum().get().voters());
         BucketRow row = new BucketRow(
                 new Bucket(name, user, module.executors().clock().instant(), min, MAX_COPIES, List.of()), false);
-        module.tables().buckets().put(row.key(), row);
+        module.tables().save(row);
         return row;
     }
 
     /** If two users have created a name at once, each keeps their own bucket, and the others get the older one. */
-    private Optional<BucketRow> choose(Caller caller, String name) {
+    private Optional<BucketRow> choose(BucketReader reader, Caller caller, String name) {
         return NAME.matcher(name).matches()
-                ? existing(name + "/").stream()
+                ? reader.buckets().scan(name + "/").filter(reader::exists).take(MAX_ROWS).stream()
                         .min(Comparator.<BucketRow, Boolean>comparing(
                                         row -> !row.bucket().user().equals(userOf(caller)))
                                 .thenComparing(row -> row.bucket().created()))
@@ -132,14 +132,14 @@ record BucketCatalog(BucketsModule module) implements Buckets {
         if (!isListed(caller, name)) {
             throw denied(name);
         }
-        module.tables().catchUp();
-        BucketRow row = choose(caller, name)
+        BucketReader reader = barrier(caller);
+        BucketRow row = choose(reader, caller, name)
                 .orElseThrow(
                         () -> new BucketException(BucketException.Reason.NO_SUCH_BUCKET, "there is no bucket " + name));
         if (!mayUse(caller, row.bucket())) {
             throw denied(name);
         }
-        return new BucketSession(module, caller, row);
+        return new BucketSession(module, reader, caller, row);
     }
 
     private static BucketException denied(String name) {
@@ -149,6 +149,8 @@ record BucketCatalog(BucketsModule module) implements Buckets {
 
     @Override
     public List<CorsRule> corsRules(String name) {
-        return choose(Caller.ANONYMOUS, name).map(row -> row.bucket().cors()).orElse(List.of());
+        return choose(module.tables().local(), Caller.ANONYMOUS, name)
+                .map(row -> row.bucket().cors())
+                .orElse(List.of());
     }
 }

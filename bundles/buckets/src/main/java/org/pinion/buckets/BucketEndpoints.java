@@ -25,6 +25,7 @@ import org.pinion.json.document.Documents;
 import org.pinion.json.model.buckets.BucketInfo;
 import org.pinion.json.model.buckets.BucketItem;
 import org.pinion.json.model.buckets.BucketSnapshot;
+import org.pinion.spi.access.ObjectCount;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -51,12 +52,14 @@ record BucketEndpoints(BucketCatalog catalog) {
                                 .example("{}", "lists your buckets, or all for a manager")
                                 .column("NAME", "name")
                                 .column("USER", "user")
+                                .column("OBJECTS", "objects")
+                                .column("SIZE", "bytes:size")
                                 .column("MIN", "min_copies")
                                 .column("MAX", "max_copies")
                                 .column("CREATED", "created"))
                         .jsonOf((self, call) -> Cursor.of(
                                         self.catalog.list(call.exchange().caller()))
-                                .map(BucketEndpoints::describe)),
+                                .map(self::describe)),
                 listingObjects(),
                 settingCopies(),
                 Endpoint.post(
@@ -118,12 +121,20 @@ record BucketEndpoints(BucketCatalog catalog) {
                                         "makes each write wait for three copies")
                                 .shownAs(
                                         "{name} keeps {min_copies} to {max_copies} copies; its objects follow in the background"))
-                .jsonOf((self, call) -> describe(
+                .jsonOf((self, call) -> self.describe(
                         self.open(call).setCopies((int) call.integer("min-copies"), (int) call.integer("max-copies"))));
     }
 
-    private static BucketInfo describe(Bucket bucket) {
-        return new BucketInfo(bucket.name(), bucket.user(), bucket.created(), bucket.minCopies(), bucket.maxCopies());
+    private BucketInfo describe(Bucket bucket) {
+        ObjectCount count = catalog.module().usage().objectsIn(bucket);
+        return new BucketInfo(
+                bucket.name(),
+                bucket.user(),
+                bucket.created(),
+                bucket.minCopies(),
+                bucket.maxCopies(),
+                count.objects(),
+                count.bytes());
     }
 
     private BucketSession open(EndpointCall call) {

@@ -15,6 +15,7 @@ package org.pinion.buckets;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import org.pinion.buckets.api.Bucket;
 import org.pinion.ipld.multiformats.Multihash;
 
@@ -47,6 +48,12 @@ record BucketRow(Bucket bucket, boolean deleted) {
 
     String snapshots() {
         return "s" + id();
+    }
+
+    /** The objects, uploads and snapshots of the bucket whose record has a key. */
+    static List<String> spacesOf(String key) {
+        String id = key.substring(key.indexOf('/') + 1);
+        return List.of("o" + id, "u" + id, "s" + id);
     }
 
     static String partsOf(String uploadId) {

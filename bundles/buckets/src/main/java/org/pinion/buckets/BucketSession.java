@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.buckets.api.Bucket;
 import org.pinion.buckets.api.BucketException;
 import org.pinion.buckets.api.CorsRule;
@@ -36,15 +38,15 @@ import org.pinion.json.document.Documents;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.records.RecordCommit;
 
 /** Checks what one caller may do in one bucket, and does it. */
 final class BucketSession implements OpenBucket {
+    static final int MAX_PARTS = 10_000;
+
     private static final int MAX_COPIES = 100;
-    private static final int MAX_PARTS = 10_000;
     private static final int MAX_CORS_BYTES = 48 << 10;
     private static final String SNAPSHOT_KEY = "snapshot";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -54,12 +56,16 @@ final class BucketSession implements OpenBucket {
 
     private final BucketsModule module;
     private final BucketTables tables;
+    private final BucketReader reader;
+    private final KeyListing listing;
     private final VersionWriter writer;
     private final Caller caller;
     private final BucketRow row;
     private Runnable heartbeat = () -> {};
 
-    BucketSession(BucketsModule module, Caller caller, BucketRow row) {
+    BucketSession(BucketsModule module, BucketReader reader, Caller caller, BucketRow row) {
+        this.reader = reader;
+        listing = new KeyListing(reader);
         this.module = module;
         this.caller = caller;
         this.row = row;
@@ -95,31 +101,21 @@ final class BucketSession implements OpenBucket {
     private Bucket save(int min, int max, List<CorsRule> cors) {
         BucketCatalog.require(caller, Role.OWN, "changing a bucket");
         Bucket changed = new Bucket(bucket().name(), bucket().user(), bucket().created(), min, max, cors);
-        tables.buckets().put(row.key(), new BucketRow(changed, false));
-        tables.replicate();
+        tables.save(new BucketRow(changed, false));
         return changed;
     }
 
     @Override
     public void delete() {
         BucketCatalog.require(caller, Role.OWN, "deleting a bucket");
-        if (tables.hasEntries(row.objects())) {
+        if (reader.hasEntries(row.objects())) {
             throw new BucketException(
                     BucketException.Reason.BUCKET_NOT_EMPTY,
                     "the bucket " + bucket().name() + " has objects; delete them first");
         }
-        module.listing().forEachPage(row.uploads(), uploads -> uploads.forEach(upload -> endUpload(toUpload(upload))));
-        clear(row.snapshots());
-        tables.buckets().put(row.key(), new BucketRow(bucket(), true));
-        tables.replicate();
-    }
-
-    private void clear(String space) {
-        module.listing()
-                .forEachPage(
-                        space,
-                        entries -> writer.delete(
-                                entries.stream().map(ObjectVersion::slot).toList()));
+        listing.forEachPage(row.uploads(), uploads -> uploads.forEach(upload -> endUpload(toUpload(upload))));
+        module.commits().clear(reader, row.snapshots());
+        tables.save(new BucketRow(bucket(), true));
     }
 
     @Override
@@ -129,12 +125,12 @@ final class BucketSession implements OpenBucket {
 
     @Override
     public Optional<StoredObject> find(String key) {
-        return tables.current(KeyCodec.slot(row.objects(), KeyCodec.check(key))).map(ObjectVersion::object);
+        return reader.current(KeyCodec.slot(row.objects(), KeyCodec.check(key))).map(ObjectVersion::object);
     }
 
     @Override
     public Page<StoredObject> list(ListQuery query) {
-        Page<ObjectVersion> page = module.listing().page(row.objects(), query, key -> key);
+        Page<ObjectVersion> page = listing.page(row.objects(), query, key -> key);
         return new Page<>(
                 page.items().stream().map(ObjectVersion::object).toList(), page.commonPrefixes(), page.next());
     }
@@ -142,7 +138,7 @@ final class BucketSession implements OpenBucket {
     @Override
     public void checkWrite(String key, Precondition condition) {
         BucketCatalog.require(caller, Role.ADD, "writing an object");
-        if (!condition.equals(Precondition.NONE) && !tables.quorum().get().checksConditions()) {
+        if (!condition.equals(Precondition.NONE) && !tables.checksConditions()) {
             throw new ClusterException(
                     ErrorCode.NOT_SUPPORTED,
                     "a CRDT cluster of several members cannot check If-Match or If-None-Match for a write; use Raft for that");
@@ -169,26 +165,12 @@ final class BucketSession implements OpenBucket {
 
     @Override
     public StoredObject put(String key, ObjectContent content, Precondition condition) {
-        return write(object(key, content, ""), content.holders(), true, condition);
+        return write(object(key, content, ""), content.holders(), true, condition, null);
     }
 
     @Override
     public StoredObject copy(String key, ObjectContent content, Precondition condition) {
-        BucketCatalog.require(caller, Role.ADD, "writing an object");
-        String user = BucketCatalog.userOf(caller);
-        Optional<ByteQuotas.Allowance> quota =
-                user.isEmpty() ? Optional.empty() : module.guards().allowance(user);
-        quota.filter(one -> content.size() > one.allowedBytes() - one.usedBytes())
-                .ifPresent(one -> {
-                    throw new QuotaExceededException(
-                            "the copy has " + content.size() + " bytes, and " + user + " uses " + one.usedBytes()
-                                    + " of the allowed " + one.allowedBytes()
-                                    + "; delete something, or ask for a larger quota",
-                            "bytes",
-                            one.usedBytes(),
-                            one.allowedBytes());
-                });
-        return write(object(key, content, ""), List.of(), false, condition);
+        return write(object(key, content, ""), List.of(), false, condition, null);
     }
 
     private StoredObject object(String key, ObjectContent content, String upload) {
@@ -206,30 +188,57 @@ final class BucketSession implements OpenBucket {
                 upload);
     }
 
-    private StoredObject write(StoredObject object, List<PeerId> holders, boolean isDelivered, Precondition condition) {
+    private StoredObject write(
+            StoredObject object,
+            List<PeerId> holders,
+            boolean isDelivered,
+            Precondition condition,
+            @Nullable Upload completed) {
         checkWrite(object.key(), condition);
         if (module.guards().denylist().blocks(object.content().cid())) {
             throw new BucketException(
                     BucketException.Reason.ACCESS_DENIED, object.content().cid() + " is on the denylist");
         }
         writer.write(
+                reader,
                 writer.newVersion(row.objects(), row, "", object),
                 new VersionWriter.Terms(
                         holders,
                         isDelivered,
-                        current -> checkReplacement(current.map(ObjectVersion::object), condition),
+                        (records, current) -> {
+                            checkReplacement(current.map(ObjectVersion::object), condition);
+                            if (completed != null) {
+                                requireCompletable(records, completed);
+                            }
+                        },
                         !condition.equals(Precondition.NONE),
-                        heartbeat));
+                        heartbeat,
+                        completed == null ? List.of() : recordsOf(completed)));
         return object;
+    }
+
+    /** An upload, and as many of its parts as one commit could end. */
+    private List<ObjectVersion> recordsOf(Upload upload) {
+        return Stream.concat(
+                        reader.versions(uploadSlot(upload.key(), upload.id())).stream(),
+                        reader
+                                .keys()
+                                .scan(KeyCodec.start(BucketRow.partsOf(upload.id()), ""))
+                                .take(RecordCommit.MAX_WRITES)
+                                .stream())
+                .toList();
     }
 
     @Override
     public void remove(List<String> keys) {
         BucketCatalog.require(caller, Role.OWN, "deleting an object");
-        writer.delete(keys.stream()
-                .distinct()
-                .map(key -> KeyCodec.slot(row.objects(), KeyCodec.check(key)))
-                .toList());
+        module.commits()
+                .delete(
+                        reader,
+                        keys.stream()
+                                .distinct()
+                                .map(key -> KeyCodec.slot(row.objects(), KeyCodec.check(key)))
+                                .toList());
     }
 
     @Override
@@ -247,7 +256,7 @@ final class BucketSession implements OpenBucket {
                 BucketCatalog.userOf(caller),
                 id);
         ObjectVersion entry = writer.newVersion(row.uploads(), row, "", object);
-        writer.write(entry, VersionWriter.Terms.PLAIN);
+        writer.write(reader, entry, VersionWriter.Terms.PLAIN);
         return toUpload(entry);
     }
 
@@ -273,7 +282,7 @@ final class BucketSession implements OpenBucket {
     @Override
     public Optional<Upload> findUpload(String key, String id) {
         return id.matches("[0-9a-f]{1,64}")
-                ? tables.current(uploadSlot(KeyCodec.check(key), id)).map(BucketSession::toUpload)
+                ? reader.current(uploadSlot(KeyCodec.check(key), id)).map(BucketSession::toUpload)
                 : Optional.empty();
     }
 
@@ -281,11 +290,10 @@ final class BucketSession implements OpenBucket {
     public Page<Upload> uploads(ListQuery query, String afterId) {
         String after =
                 query.after().isEmpty() ? "" : query.after() + ID_SEPARATOR + (afterId.isEmpty() ? "~" : afterId);
-        Page<ObjectVersion> page = module.listing()
-                .page(
-                        row.uploads(),
-                        new ListQuery(query.prefix(), query.delimiter(), after, query.max()),
-                        BucketSession::keyOfUpload);
+        Page<ObjectVersion> page = listing.page(
+                row.uploads(),
+                new ListQuery(query.prefix(), query.delimiter(), after, query.max()),
+                BucketSession::keyOfUpload);
         return new Page<>(
                 page.items().stream().map(BucketSession::toUpload).toList(),
                 page.commonPrefixes(),
@@ -301,16 +309,31 @@ final class BucketSession implements OpenBucket {
         }
         StoredObject part = object(partKey(number), content, upload.id());
         writer.write(
+                reader,
                 writer.newVersion(BucketRow.partsOf(upload.id()), row, uploadSlot(upload.key(), upload.id()), part),
                 new VersionWriter.Terms(
-                        content.holders(), true, current -> requireUnfinished(upload), false, heartbeat));
+                        content.holders(),
+                        true,
+                        (records, current) -> requireUnfinished(records, upload),
+                        false,
+                        heartbeat,
+                        List.of()));
         return part;
     }
 
-    private void requireUnfinished(Upload upload) {
-        if (findUpload(upload.key(), upload.id()).isEmpty()) {
+    private void requireUnfinished(BucketReader records, Upload upload) {
+        if (records.current(uploadSlot(upload.key(), upload.id())).isEmpty()) {
             throw new BucketException(
                     BucketException.Reason.NO_SUCH_UPLOAD, "the upload " + upload.id() + " has ended");
+        }
+    }
+
+    /** Aborted parts no longer count against the quota, so they must not become an object. A client may repeat a slow completion. */
+    private void requireCompletable(BucketReader records, Upload upload) {
+        if (records.current(KeyCodec.slot(row.objects(), upload.key()))
+                .filter(current -> current.object().upload().equals(upload.id()))
+                .isEmpty()) {
+            requireUnfinished(records, upload);
         }
     }
 
@@ -321,7 +344,7 @@ final class BucketSession implements OpenBucket {
     @Override
     public List<StoredObject> parts(Upload upload, int afterNumber, int max) {
         ListQuery query = new ListQuery("", "", partKey(Math.min(afterNumber, MAX_PARTS)), max);
-        return module.listing().page(BucketRow.partsOf(upload.id()), query, key -> key).items().stream()
+        return listing.page(BucketRow.partsOf(upload.id()), query, key -> key).items().stream()
                 .map(ObjectVersion::object)
                 .toList();
     }
@@ -334,6 +357,7 @@ final class BucketSession implements OpenBucket {
             Map<String, String> attributes,
             Precondition condition) {
         checkWrite(upload.key(), condition);
+        requireCompletable(reader, upload);
         DagRoot root =
                 module.assembly().file(parts.stream().map(StoredObject::content).toList(), heartbeat);
         ObjectContent content =
@@ -343,8 +367,8 @@ final class BucketSession implements OpenBucket {
                 .flatMap(part -> module.pinset().get().get(part.content().cid()))
                 .map(Pin::allocations)
                 .orElse(upload.holders());
-        StoredObject object = write(object(upload.key(), content, upload.id()), holders, false, condition);
-        endUpload(upload);
+        StoredObject object = write(object(upload.key(), content, upload.id()), holders, false, condition, upload);
+        module.commits().clear(reader, BucketRow.partsOf(upload.id()));
         return object;
     }
 
@@ -356,8 +380,8 @@ final class BucketSession implements OpenBucket {
     }
 
     private void endUpload(Upload upload) {
-        writer.delete(List.of(uploadSlot(upload.key(), upload.id())));
-        clear(BucketRow.partsOf(upload.id()));
+        module.commits().delete(reader, List.of(uploadSlot(upload.key(), upload.id())));
+        module.commits().clear(reader, BucketRow.partsOf(upload.id()));
     }
 
     /** Pins a folder of all objects in place of the bucket's last snapshot. */
@@ -365,14 +389,15 @@ final class BucketSession implements OpenBucket {
         BucketCatalog.require(caller, Role.MANAGE, "making a snapshot");
         DagAssembly.Folder folder = module.assembly()
                 .folder(
-                        objects -> module.listing()
-                                .forEachPage(row.objects(), page -> page.forEach(one -> objects.accept(one.object()))),
+                        objects -> listing.forEachPage(
+                                row.objects(), page -> page.forEach(one -> objects.accept(one.object()))),
                         skipsUnfit);
         DagRoot root = folder.root();
         ObjectContent content = new ObjectContent(root.cid(), 0, root.cumulativeBytes(), "", Map.of(), List.of());
         writer.write(
+                reader,
                 writer.newVersion(row.snapshots(), row, "", object(SNAPSHOT_KEY, content, "")),
-                new VersionWriter.Terms(List.of(), false, current -> {}, false, heartbeat));
+                new VersionWriter.Terms(List.of(), false, (records, current) -> {}, false, heartbeat, List.of()));
         return folder;
     }
 }

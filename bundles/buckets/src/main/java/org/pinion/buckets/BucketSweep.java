@@ -13,232 +13,257 @@
  */
 package org.pinion.buckets;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
 import java.util.function.Consumer;
-import org.pinion.spi.exec.Executors;
+import java.util.stream.Stream;
+import org.pinion.common.Backoff;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.state.PinChanges;
+import org.pinion.toolkit.job.ChangeLogs;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Scan;
-import org.pinion.toolkit.table.TableRows;
 
 /**
- * Completes what crashes and concurrent writers have left, in a pass over all records. It ends something only after a majority has confirmed
- * what it has read. The steps of its job are the only users of its fields.
+ * Follows the logs of changed records and pins, keeps the {@link Chores} that they leave in an {@link Agenda}, and does those that are due. It
+ * scans the tables only if its place in the logs is unusable. The steps of its job are the only users of its fields.
+ *
+ * @spec bundles/buckets/README.md "The sweep"
  */
 final class BucketSweep {
-    /** How long this peer watches an owner without its version, which may be a running write. */
-    static final Duration ORPHAN_AGE = Duration.ofHours(1);
+    /** Most writes are complete after this time, and leave no chore. */
+    private static final Duration DEBOUNCE = Duration.ofSeconds(5);
 
-    private static final Duration FIRST_PASS = Duration.ofMinutes(10);
-    private static final Duration INTERVAL = Duration.ofHours(6);
-    private static final Duration UPLOAD_LIFETIME = Duration.ofDays(7);
+    /** How often the logs and the agenda are read without a notification. */
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    /** For so long, the trash can give an object back to its key. */
-    private static final Duration END_LIFETIME = Duration.ofDays(30);
+    /** Every peer keeps every chore, and leaves it for so long to the peer that is responsible. */
+    private static final Duration TAKEOVER = Duration.ofMinutes(2);
 
-    private static final int MAX_SUSPECTS = 50_000;
+    private static final Backoff RETRY = new Backoff(Duration.ofMinutes(1), Duration.ofMinutes(15));
+
+    /** The pins that a page of a scan has found unsettled get this time to be adjusted. */
+    private static final Duration PAGE_PAUSE = Duration.ofSeconds(2);
+
+    private static final int PAGE = 500;
 
     private final BucketTables tables;
-    private final VersionWriter writer;
-    private final Executors executors;
+    private final Chores chores;
+    private final Agenda agenda;
+    private final ChangeLogs logs;
+    private final InstantSource clock;
     private final Part<PinOwners> pins;
-    private final Scan<String, Map.Entry<String, ObjectVersion>> keys;
-    private final Scan<String, Map.Entry<String, OwnerRow>> owners;
-    private final Scan<String, Map.Entry<String, OwnerEndRow>> ends;
-    private final KeyQueue<String> slots;
-    private final KeyQueue<String> orphans;
-    private final KeyQueue<String> prunable;
-    private final AtomicBoolean isRequested = new AtomicBoolean();
     private final Job job;
-    private Phase phase = Phase.RESTING;
-    private long nextPassNanos;
-    private String previousSlot = "";
 
-    private enum Phase {
-        RESTING,
-        KEYS,
-        OWNERS,
-        ENDS
-    }
-
-    BucketSweep(BucketTables tables, VersionWriter writer, Parts parts, Executors executors) {
-        this.tables = tables;
-        this.writer = writer;
-        this.executors = executors;
+    BucketSweep(VersionCommits commits, Parts parts) {
+        tables = commits.tables();
+        clock = commits.executors().clock();
+        chores = new Chores(commits, parts);
+        agenda = new Agenda(parts);
+        logs = new ChangeLogs(parts, "buckets/place");
         pins = parts.of(PinOwners.class);
-        keys = scan(tables.keys(), parts);
-        owners = scan(tables.owners(), parts);
-        ends = scan(tables.ends(), parts);
-        slots = new KeyQueue<>(executors, MAX_SUSPECTS);
-        orphans = new KeyQueue<>(executors, MAX_SUSPECTS);
-        prunable = new KeyQueue<>(executors, MAX_SUSPECTS);
-        nextPassNanos = executors.nanoTime() + FIRST_PASS.toNanos();
-        job = Job.define("buckets.sweep", JobScope.ONE_PEER, parts, executors)
-                .needs(tables.keys().storage(), pins)
+        job = Job.define("buckets.sweep", JobScope.ONE_PEER_PER_KEY, parts, commits.executors())
+                .needs(tables.keys().storage(), pins, parts.of(Datastore.class), parts.of(PinChanges.class))
+                .debounce(DEBOUNCE)
+                .paced(2, DEBOUNCE)
                 .pausable()
                 .build(this::step);
     }
 
     void start() {
         tables.ends().listen(this::ownerEnded);
-        // The replication factors may have changed.
-        tables.buckets().listen(key -> runSoon());
+        tables.keys().listen(key -> job.wake());
+        tables.buckets().listen(key -> job.wake());
         job.wake();
     }
 
-    private <R> Scan<String, Map.Entry<String, R>> scan(TableRows<R> table, Parts parts) {
-        return new Scan<>(
-                parts, executors, after -> table.entries("", after == null ? "" : after + '\0'), Map.Entry::getKey);
-    }
-
-    /** Never blocks. */
+    /** Never blocks. If the review cannot be queued, the log has the end too. */
     private void ownerEnded(String ownerKey) {
         PinOwners current = pins.now();
-        if (current == null || !current.changed(OwnerRow.cidOf(ownerKey))) {
-            runSoon();
-        }
-    }
-
-    /** Has another pass begin within {@link #FIRST_PASS}. Any thread; never blocks. */
-    private void runSoon() {
-        if (!isRequested.getAndSet(true)) {
-            job.wake();
+        if (current != null) {
+            current.changed(OwnerRow.cidOf(ownerKey));
         }
     }
 
     private Next step(JobRun run) {
-        Next queued = slots.process(run, this::settle)
-                .orSooner(orphans.process(run, this::endIfOrphan))
-                .orSooner(prunable.process(run, this::prune));
-        // The scans wait for their queues, which would otherwise overflow.
-        return slots.size() + prunable.size() > MAX_SUSPECTS / 2 ? queued : queued.orSooner(advance());
-    }
-
-    private Next advance() {
-        return switch (phase) {
-            case RESTING -> rest();
-            case KEYS -> advance(keys, row -> checkKey(row.getValue()), Phase.OWNERS);
-            case OWNERS -> advance(owners, row -> checkOwner(row.getValue()), Phase.ENDS);
-            case ENDS -> advance(ends, row -> checkEnd(row.getKey(), row.getValue()), Phase.RESTING);
-        };
-    }
-
-    private Next rest() {
-        long now = executors.nanoTime();
-        if (isRequested.get() && nextPassNanos - now > FIRST_PASS.toNanos()) {
-            nextPassNanos = now + FIRST_PASS.toNanos();
+        // The place stays, so whatever has arrived ahead of other records is looked at when those are here.
+        if (tables.commits().isBehind()) {
+            return Next.after(DEBOUNCE);
         }
-        if (nextPassNanos - now > 0) {
-            return Next.after(Duration.ofNanos(nextPassNanos - now));
+        agenda.discard();
+        boolean hasMoreChanges = follow(run);
+        work(run, agenda.due(clock.instant(), PAGE));
+        agenda.flush();
+        if (hasMoreChanges) {
+            return Next.NOW;
         }
-        isRequested.set(false);
-        nextPassNanos = now + INTERVAL.toNanos();
-        phase = Phase.KEYS;
-        return Next.NOW;
+        return agenda.due(clock.instant().plus(INTERVAL), 1).stream()
+                .findFirst()
+                .map(first -> Next.at(first.due(), clock).orSooner(Next.after(INTERVAL)))
+                .orElse(Next.after(INTERVAL));
     }
 
-    private <T> Next advance(Scan<String, T> scan, Consumer<T> check, Phase following) {
-        boolean hasEnded = scan.advance(row -> {
-            check.accept(row);
+    /** Plans the chores of one page of changes, and returns whether there are more. */
+    private boolean follow(JobRun run) {
+        ChangeLogs.Page page = logs.after(logs.saved(), true);
+        if (page == null) {
+            planScans();
+            return false;
+        }
+        Stream.concat(
+                        page.records().stream().flatMap(change -> Chore.after(change.table(), change.key()).stream()),
+                        page.pins().stream()
+                                .distinct()
+                                .filter(chores::concerns)
+                                .map(cid -> new Chore(Chore.Kind.PIN, cid.toString())))
+                .distinct()
+                .forEach(chore -> plan(run, chore, 0));
+        agenda.flush();
+        logs.save(page.next());
+        return page.isFull();
+    }
+
+    /** The scans find every chore again. */
+    private void planScans() {
+        ChangeLogs.Place end = logs.end();
+        if (end == null) {
+            throw new ClusterException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "the consensus component keeps no log of changed records; use crdt or raft");
+        }
+        agenda.clear();
+        for (String table : List.of(BucketTables.KEYS, BucketTables.OWNERS, BucketTables.ENDS)) {
+            agenda.add(new Agenda.Entry(clock.instant(), new Chore(Chore.Kind.TABLE, table + "/"), 0));
+        }
+        agenda.flush();
+        logs.save(end);
+    }
+
+    /** Enters a chore unless nothing is left to do, and returns whether it did. One that cannot be judged must not hold up the others. */
+    private boolean plan(JobRun run, Chore chore, int attempts) {
+        Instant now = clock.instant();
+        try {
+            Optional<Instant> due = chores.dueAt(chore, now);
+            due.ifPresent(time -> enter(run, chore, time, time.isAfter(now) ? 0 : attempts));
+            return due.isPresent();
+        } catch (RuntimeException e) {
+            run.partlyFailed(e);
+            enter(run, chore, now, attempts + 1);
             return true;
+        }
+    }
+
+    private void enter(JobRun run, Chore chore, Instant due, int attempts) {
+        // The agenda keeps whole seconds, and must not name a chore before it is due.
+        Instant time = attempts > 0
+                ? clock.instant().plus(RETRY.after(attempts))
+                : due.plusSeconds(1)
+                        .plus(run.isMine(chore.key().getBytes(StandardCharsets.UTF_8)) ? Duration.ZERO : TAKEOVER);
+        agenda.add(new Agenda.Entry(time, chore, attempts));
+    }
+
+    private void work(JobRun run, List<Agenda.Entry> due) {
+        due.forEach(agenda::remove);
+        Map<Chore.Kind, List<Agenda.Entry>> byKind = new EnumMap<>(Chore.Kind.class);
+        Set<Chore> seen = new HashSet<>();
+        due.stream()
+                .filter(entry -> seen.add(entry.chore()))
+                .forEach(entry -> byKind.computeIfAbsent(entry.chore().kind(), none -> new ArrayList<>())
+                        .add(entry));
+        byKind.forEach((kind, entries) -> {
+            switch (kind) {
+                case SLOT -> perform(run, entries, chores::settle);
+                case PARTS -> perform(run, entries, chores::endParts);
+                case OWNER -> perform(run, entries, chores::endOrphans);
+                case END -> perform(run, entries, chores::prune);
+                // Asking whether a pin is settled has it adjusted.
+                case PIN -> entries.forEach(entry -> plan(run, entry.chore(), entry.attempts() + 1));
+                case SPACE, TABLE -> entries.forEach(entry -> scanPage(run, entry));
+            }
         });
-        if (hasEnded) {
-            scan.seek(null);
-            previousSlot = "";
-            phase = following;
+    }
+
+    /** Does the chores of one kind together, so that they share a barrier and their commits. */
+    private void perform(JobRun run, List<Agenda.Entry> entries, Consumer<List<String>> action) {
+        try {
+            List<String> keys = entries.stream()
+                    .map(Agenda.Entry::chore)
+                    .filter(this::isDue)
+                    .map(Chore::key)
+                    .toList();
+            if (!keys.isEmpty() && !tables.commits().isBehind()) {
+                action.accept(keys);
+            }
+        } catch (RuntimeException e) {
+            run.partlyFailed(e);
         }
-        return scan.next();
+        entries.forEach(entry -> plan(run, entry.chore(), entry.attempts() + 1));
     }
 
-    private void checkKey(ObjectVersion entry) {
-        String slot = entry.slot();
-        if (slot.equals(previousSlot) || !tables.isLive(entry) || isAbandoned(entry)) {
-            slots.add(slot, Duration.ZERO);
-        }
-        previousSlot = slot;
-    }
-
-    /** An upload that is too old, or a part whose upload has ended. */
-    private boolean isAbandoned(ObjectVersion entry) {
-        if (entry.isUpload()) {
-            return isOlder(entry.object().modified(), UPLOAD_LIFETIME);
-        }
-        return !entry.parent().isEmpty() && tables.current(entry.parent()).isEmpty();
-    }
-
-    private boolean isOlder(Instant time, Duration age) {
-        Instant limit = time.plus(age);
-        return executors.clock().instant().isAfter(limit)
-                && pins.get().agreedTime().filter(limit::isBefore).isPresent();
-    }
-
-    private Next settle(String slot) {
-        tables.catchUp();
-        List<ObjectVersion> versions = tables.versions(slot);
-        boolean isAbandoned = versions.stream().anyMatch(this::isAbandoned);
-        tables.replicate();
-        BucketTables.await(writer.end(isAbandoned ? versions : writer.obsolete(versions)), "ending old versions");
-        if (isAbandoned && versions.get(0).isUpload()) {
-            runSoon();
-        }
-        return Next.IDLE;
-    }
-
-    private void checkOwner(OwnerRow owner) {
-        if (!hasVersion(owner)) {
-            orphans.add(owner.key(), ORPHAN_AGE);
-        } else {
-            review(owner.key());
+    private boolean isDue(Chore chore) {
+        Instant now = clock.instant();
+        try {
+            return chores.dueAt(chore, now).filter(time -> !time.isAfter(now)).isPresent();
+        } catch (RuntimeException reportedWhenItIsPlannedAgain) {
+            return false;
         }
     }
 
-    /** Returns whether the pin agrees with its owners. The queue of reviews is bounded, so another pass looks at one that does not. */
-    private boolean review(String ownerKey) {
-        boolean agrees = pins.get().review(OwnerRow.cidOf(ownerKey));
-        if (!agrees) {
-            isRequested.set(true);
-        }
-        return agrees;
-    }
-
-    private boolean hasVersion(OwnerRow owner) {
-        return tables.versions(owner.slot()).stream()
-                .anyMatch(entry -> entry.ownerKey().equals(owner.key()));
-    }
-
-    private Next endIfOrphan(String ownerKey) {
-        tables.catchUp();
-        Optional<OwnerRow> orphan = tables.owners().get(ownerKey).filter(owner -> !hasVersion(owner));
-        if (orphan.isPresent()) {
-            ObjectVersion restorable =
-                    tables.ends().get(ownerKey).map(OwnerEndRow::entry).orElse(null);
-            BucketTables.await(writer.endOwner(ownerKey, restorable), "ending an owner");
-        }
-        return Next.IDLE;
-    }
-
-    private void checkEnd(String ownerKey, OwnerEndRow end) {
-        if (review(ownerKey) && isOlder(end.ended(), END_LIFETIME)) {
-            prunable.add(ownerKey, Duration.ZERO);
+    /** Plans the chores of the next rows of a scan, and the rest of the scan. */
+    private void scanPage(JobRun run, Agenda.Entry entry) {
+        Chore scan = entry.chore();
+        try {
+            Set<Chore> found = new LinkedHashSet<>();
+            Optional<String> rest = scan.kind() == Chore.Kind.TABLE ? readTable(scan, found) : readSpace(scan, found);
+            long unsettled = found.stream()
+                    .filter(chore -> plan(run, chore, 0) && chore.kind() == Chore.Kind.PIN)
+                    .count();
+            Instant time = clock.instant().plus(unsettled > 0 ? PAGE_PAUSE : Duration.ZERO);
+            rest.ifPresent(key -> agenda.add(new Agenda.Entry(time, new Chore(scan.kind(), key), 0)));
+        } catch (RuntimeException e) {
+            run.partlyFailed(e);
+            enter(run, scan, clock.instant(), entry.attempts() + 1);
         }
     }
 
-    /** Without its end, a record of the owner would count again. */
-    private Next prune(String ownerKey) {
-        if (!tables.owners().contains(ownerKey)) {
-            tables.ends().delete(ownerKey);
-        }
-        return Next.IDLE;
+    private Optional<String> readTable(Chore scan, Set<Chore> found) {
+        String table = scan.head();
+        List<ClusterRecord> rows = tables.records()
+                .get()
+                .scan(table, "", scan.key().substring(table.length() + 1))
+                .take(PAGE + 1);
+        rows.stream().limit(PAGE).forEach(row -> found.addAll(Chore.after(table, row.key())));
+        return rows.stream().skip(PAGE).findFirst().map(next -> table + "/" + next.key());
+    }
+
+    private Optional<String> readSpace(Chore scan, Set<Chore> found) {
+        List<Map.Entry<String, ObjectVersion>> rows =
+                tables.keys().entries(scan.head() + "/", scan.key()).take(PAGE + 1);
+        rows.stream().limit(PAGE).map(Map.Entry::getValue).forEach(entry -> {
+            if (entry.isUpload()) {
+                found.add(Chore.ofSpace(BucketRow.partsOf(entry.object().upload())));
+            } else if (entry.hasPin()) {
+                found.add(Chore.ofPin(entry.ownerKey()));
+            }
+        });
+        return rows.stream().skip(PAGE).findFirst().map(Map.Entry::getKey);
     }
 }

@@ -14,13 +14,16 @@
 package org.pinion.buckets;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.pinion.common.Waits;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordQuorum;
+import org.pinion.spi.records.RecordReader;
+import org.pinion.toolkit.table.Commits;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TablePolicy;
@@ -36,54 +39,64 @@ record BucketTables(
         TableRows<ObjectVersion> keys,
         TableRows<OwnerRow> owners,
         TableRows<OwnerEndRow> ends,
+        Commits commits,
+        Part<ClusterRecords> records,
         Part<RecordQuorum> quorum) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final String BUCKETS = "buckets";
+    static final String KEYS = "bucket-keys";
+    static final String OWNERS = "bucket-owners";
+    static final String ENDS = "bucket-ends";
 
-    /** Each writer removes the versions that it has replaced, so only concurrent writers add up. */
-    private static final int MAX_VERSIONS = 4096;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     static BucketTables open(Parts parts) {
         return new BucketTables(
-                Table.of("buckets", RowCodec.json(BucketRow.class)).open(parts),
-                Table.of("bucket-keys", RowCodec.json(ObjectVersion.class)).open(parts),
-                Table.of("bucket-owners", RowCodec.json(OwnerRow.class)).open(parts),
-                Table.of("bucket-ends", RowCodec.json(OwnerEndRow.class))
+                Table.of(BUCKETS, RowCodec.json(BucketRow.class)).open(parts),
+                Table.of(KEYS, RowCodec.json(ObjectVersion.class)).open(parts),
+                Table.of(OWNERS, RowCodec.json(OwnerRow.class)).open(parts),
+                Table.of(ENDS, RowCodec.json(OwnerEndRow.class))
                         .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, true))
                         .open(parts),
+                new Commits(parts),
+                parts.of(ClusterRecords.class),
                 parts.of(RecordQuorum.class));
     }
 
+    /** The records that this peer has. */
+    BucketReader local() {
+        return new BucketReader(buckets, keys, owners, ends);
+    }
+
+    /** Passes a read barrier. */
+    BucketReader barrier() {
+        return through(commits.barrier());
+    }
+
+    BucketReader through(RecordReader reader) {
+        return new BucketReader(
+                buckets.through(reader), keys.through(reader), owners.through(reader), ends.through(reader));
+    }
+
+    boolean checksConditions() {
+        return quorum.get().checksConditions();
+    }
+
+    /** Writes the record of a bucket at a majority. */
+    void save(BucketRow row) {
+        if (commits.begin().put(buckets, row.key(), row).commit(RecordCommit.Durability.MAJORITY)
+                == RecordCommit.Outcome.REJECTED) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "the bucket " + row.bucket().name() + " is being changed; try again");
+        }
+    }
+
+    /** Returns when this peer itself has the records of a majority. */
     void catchUp() {
-        await(quorum.call(RecordQuorum::catchUp), "catching up with a majority");
+        Waits.await(quorum.call(RecordQuorum::catchUp), TIMEOUT, "catching up with a majority");
     }
 
+    /** Returns when a majority has the records of this peer. */
     void replicate() {
-        await(quorum.call(RecordQuorum::replicate), "writing to a majority");
-    }
-
-    static void await(CompletionStage<?> work, String what) {
-        Waits.await(work, TIMEOUT, what);
-    }
-
-    /** All records of a key, the newest first, including those that have ended. */
-    List<ObjectVersion> versions(String slot) {
-        return keys.scan(slot).take(MAX_VERSIONS);
-    }
-
-    /** A restore or a returning peer can bring the record of a version whose pin has been released. */
-    boolean isLive(ObjectVersion entry) {
-        return !entry.hasPin() || !ends.contains(entry.ownerKey());
-    }
-
-    Optional<ObjectVersion> current(String slot) {
-        return keys.scan(slot).filter(this::isLive).take(1).stream().findFirst();
-    }
-
-    boolean exists(BucketRow row) {
-        return !row.deleted() || hasEntries(row.objects());
-    }
-
-    boolean hasEntries(String space) {
-        return current(KeyCodec.start(space, "")).isPresent();
+        Waits.await(quorum.call(RecordQuorum::replicate), TIMEOUT, "writing to a majority");
     }
 }

@@ -13,71 +13,85 @@
  */
 package org.pinion.buckets;
 
-import java.util.Collections;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pinion.buckets.api.Bucket;
+import org.pinion.spi.access.ObjectCount;
 import org.pinion.spi.access.UsageSource;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCounter;
+import org.pinion.spi.records.RecordCounts.Count;
+import org.pinion.toolkit.job.Job;
+import org.pinion.toolkit.job.JobScope;
+import org.pinion.toolkit.job.Next;
 
-/** The bytes that each user has in buckets. Sums are computed when a quota asks, and for a twentieth of the time at most. Thread-safe; blocks. */
-final class BucketUsage implements UsageSource {
-    private static final int REST_FACTOR = 20;
+/** Reads the counters of this peer's records. A version that is hidden by a concurrent one counts until the sweep ends it. Thread-safe; blocks. */
+record BucketUsage(BucketTables tables) implements UsageSource {
+    /** Owners also stand for parts and running writes, so they are what a quota limits. */
+    private static final RecordCounter OWNED =
+            new RecordCounter("bucket-owned-bytes", BucketTables.OWNERS, "", "user", "bytes");
 
-    private final BucketTables tables;
-    private final Executors executors;
-    private final AtomicBoolean isOutdated = new AtomicBoolean(true);
-    private final AtomicBoolean isCounting = new AtomicBoolean();
-    private volatile @Nullable Sums sums;
+    private static final RecordCounter BY_BUCKET =
+            new RecordCounter("bucket-objects", BucketTables.KEYS, "o", "bucket", "object.content.size");
+    private static final RecordCounter BY_USER =
+            new RecordCounter("bucket-user-objects", BucketTables.KEYS, "o", "object.user", "object.content.size");
+    private static final RecordCounter BUCKETS =
+            new RecordCounter("bucket-user-buckets", BucketTables.BUCKETS, "", "bucket.user", "deleted");
 
-    private record Sums(Map<String, Long> bytes, long restsUntilNanos) {}
-
-    BucketUsage(BucketTables tables, Executors executors) {
-        this.tables = tables;
-        this.executors = executors;
-        tables.owners().listen(key -> isOutdated.set(true));
-        tables.owners().storage().listen(() -> isOutdated.set(true));
+    /** Has the existing rows counted after an upgrade or an import, so that no request has to. */
+    void start(Parts parts, Executors executors) {
+        Job.define("buckets.count", JobScope.EVERY_PEER, parts, executors)
+                .needs(tables.keys().storage())
+                .build(run -> {
+                    Stream.of(BUCKETS, OWNED, BY_BUCKET, BY_USER).forEach(counter -> count(counter, ""));
+                    return Next.IDLE;
+                })
+                .wake();
     }
 
-    /** Counts a write of this peer at once, so that a client cannot outrun the next sum. */
-    void added(OwnerRow owner) {
-        Sums known = sums;
-        if (known != null && !owner.user().isEmpty()) {
-            known.bytes.merge(owner.user(), owner.bytes(), Long::sum);
-        }
+    private Count count(RecordCounter counter, String group) {
+        return tables.keys().counts().count(counter, group);
     }
 
     @Override
     public Map<String, Long> bytesByUser() {
-        Sums known = sums;
-        boolean isDue = known == null || (isOutdated.get() && executors.nanoTime() - known.restsUntilNanos >= 0);
-        boolean counts = isDue && isCounting.compareAndSet(false, true);
-        try {
-            return Collections.unmodifiableMap((known == null || counts ? count() : known).bytes);
-        } finally {
-            if (counts) {
-                isCounting.set(false);
-            }
-        }
+        return tables.owners().counts().counts(OWNED).entrySet().stream()
+                .filter(user -> !user.getKey().isEmpty())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, user -> user.getValue().sum()));
     }
 
-    private Sums count() {
-        long began = executors.nanoTime();
-        Map<String, Long> bytes = new ConcurrentHashMap<>();
-        isOutdated.set(false);
-        try {
-            tables.owners()
-                    .scan("")
-                    .filter(owner -> !owner.user().isEmpty())
-                    .forEach(owner -> bytes.merge(owner.user(), owner.bytes(), Long::sum));
-        } catch (RuntimeException e) {
-            isOutdated.set(true);
-            throw e;
-        }
-        long ended = executors.nanoTime();
-        Sums counted = new Sums(bytes, ended + REST_FACTOR * (ended - began));
-        sums = counted;
-        return counted;
+    @Override
+    public long bytesOf(String user) {
+        return user.isEmpty() ? 0 : count(OWNED, user).sum();
+    }
+
+    @Override
+    public Optional<ObjectCount> objectsOf(String user) {
+        return Optional.of(asObjects(count(BY_USER, user)));
+    }
+
+    @Override
+    public Optional<ObjectCount> allObjects() {
+        return Optional.of(tables.keys().counts().counts(BY_USER).values().stream()
+                .map(BucketUsage::asObjects)
+                .reduce(new ObjectCount(0, 0), ObjectCount::plus));
+    }
+
+    ObjectCount objectsIn(Bucket bucket) {
+        return asObjects(count(BY_BUCKET, new BucketRow(bucket, false).key()));
+    }
+
+    private static ObjectCount asObjects(Count count) {
+        return new ObjectCount(count.rows(), count.sum());
+    }
+
+    /** The buckets that a user has not deleted. */
+    long bucketsOf(String user) {
+        Count count = count(BUCKETS, user);
+        return count.rows() - count.sum();
     }
 }

@@ -24,7 +24,8 @@ import org.pinion.toolkit.guard.Guards;
 /** The parts of this bundle. Thread-safe. */
 record BucketsModule(
         BucketTables tables,
-        KeyListing listing,
+        VersionCommits commits,
+        BucketUsage usage,
         VersionWriter writer,
         ObjectOwners owners,
         DagAssembly assembly,
@@ -33,20 +34,23 @@ record BucketsModule(
         Executors executors) {
     static BucketsModule start(Parts parts, Executors executors) {
         BucketTables tables = BucketTables.open(parts);
-        KeyListing listing = new KeyListing(tables);
-        ObjectOwners owners = new ObjectOwners(tables, parts, executors);
-        BucketUsage usage = new BucketUsage(tables, executors);
-        VersionWriter writer = new VersionWriter(tables, owners, usage, parts, executors);
-        new BucketSweep(tables, writer, parts, executors).start();
+        VersionCommits commits = new VersionCommits(tables, executors);
+        ObjectOwners owners = new ObjectOwners(commits, parts);
+        BucketUsage usage = new BucketUsage(tables);
+        Guards guards = new Guards(parts);
+        VersionWriter writer = new VersionWriter(commits, owners, guards, parts);
+        usage.start(parts, executors);
+        new BucketSweep(commits, parts).start();
         parts.provide(OwnerSource.class, owners);
         parts.provide(UsageSource.class, usage);
         return new BucketsModule(
                 tables,
-                listing,
+                commits,
+                usage,
                 writer,
                 owners,
                 new DagAssembly(parts, executors),
-                new Guards(parts),
+                guards,
                 parts.of(Pinset.class),
                 executors);
     }

@@ -29,7 +29,7 @@ import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.spi.flow.Cursor;
 
 /** Lists the current versions of a space in the order of their keys. A page costs the same however many keys precede it. Thread-safe; blocks. */
-record KeyListing(BucketTables tables) {
+record KeyListing(BucketReader reader) {
     /** Appended to a common prefix, it sorts behind all its keys but the most unusual, which are then stepped over. */
     private static final String LAST_CHARACTER = Character.toString(Character.MAX_CODE_POINT);
 
@@ -100,7 +100,7 @@ record KeyListing(BucketTables tables) {
         String lastHead = "";
         boolean isFull = false;
         try (Cursor<Map.Entry<String, ObjectVersion>> rows =
-                tables.keys().entries(KeyCodec.start(space, prefix), KeyCodec.start(space, after))) {
+                reader.keys().entries(KeyCodec.start(space, prefix), KeyCodec.start(space, after))) {
             for (Map.Entry<String, ObjectVersion> row = rows.next(); row != null; row = rows.next()) {
                 String key = row.getValue().object().key();
                 // Long keys with one head are stored in no order, so all of them have to be read.
@@ -110,7 +110,7 @@ record KeyListing(BucketTables tables) {
                 if (key.equals(previousKey)
                         || !key.startsWith(prefix)
                         || Utf8Order.INSTANCE.compare(key, after) <= 0
-                        || !tables.isLive(row.getValue())) {
+                        || !reader.isLive(row.getValue())) {
                     continue;
                 }
                 previousKey = key;

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pinion.buckets.api.BucketException;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -41,13 +42,15 @@ final class ObjectOwners implements OwnerSource {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int CLAIM_ATTEMPTS = 3;
 
+    private final VersionCommits commits;
     private final BucketTables tables;
     private final Executors executors;
     private final Part<PinOwners> pins;
 
-    ObjectOwners(BucketTables tables, Parts parts, Executors executors) {
-        this.tables = tables;
-        this.executors = executors;
+    ObjectOwners(VersionCommits commits, Parts parts) {
+        this.commits = commits;
+        tables = commits.tables();
+        executors = commits.executors();
         pins = parts.of(PinOwners.class);
     }
 
@@ -150,22 +153,29 @@ final class ObjectOwners implements OwnerSource {
 
     /** An object returns to its key unless another has taken it. */
     private boolean bringBack(ObjectVersion ended) {
-        tables.catchUp();
-        Optional<ObjectVersion> current = tables.current(ended.slot());
-        if (current.isPresent()) {
-            return current.get().cid().equals(ended.cid());
-        }
         ObjectVersion again = new ObjectVersion(
-                        ended.space(),
-                        executors.clock().millis(),
-                        VersionWriter.newId(executors),
-                        ended.bucket(),
-                        "",
-                        ended.object())
-                .above(tables.versions(ended.slot()).stream().findFirst().orElse(null));
-        tables.owners().put(again.ownerKey(), OwnerRow.of(again));
-        tables.keys().put(again.rowKey(), again);
-        tables.replicate();
-        return true;
+                ended.space(),
+                executors.clock().millis(),
+                VersionWriter.newId(executors),
+                ended.bucket(),
+                "",
+                ended.object());
+        try {
+            if (commits.put(tables.barrier(), again, false, (reader, current) -> requireAbsent(current), List.of())) {
+                return true;
+            }
+        } catch (BucketException taken) {
+            return tables.barrier()
+                    .current(ended.slot())
+                    .filter(current -> current.cid().equals(ended.cid()))
+                    .isPresent();
+        }
+        throw VersionWriter.contention();
+    }
+
+    private static void requireAbsent(Optional<ObjectVersion> current) {
+        if (current.isPresent()) {
+            throw new BucketException(BucketException.Reason.PRECONDITION_FAILED, "the key exists");
+        }
     }
 }

@@ -16,7 +16,7 @@ package org.pinion.buckets;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
- * Makes an {@link ObjectVersion} an owner of its pin. It is written before the entry.
+ * Makes an {@link ObjectVersion} an owner of its pin. It is written before the entry, and again with it.
  *
  * @param key the entry's {@link ObjectVersion#ownerKey}
  * @param bytes what counts against the user's quota
@@ -30,6 +30,11 @@ record OwnerRow(String key, String slot, String bucket, String user, long bytes)
                 entry.bucket(),
                 entry.object().user(),
                 counts ? entry.object().content().size() : 0);
+    }
+
+    /** This owner while other records count its bytes. */
+    OwnerRow withoutBytes() {
+        return new OwnerRow(key, slot, bucket, user, 0);
     }
 
     static Cid cidOf(String key) {

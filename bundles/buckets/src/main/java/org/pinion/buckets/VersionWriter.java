@@ -14,14 +14,11 @@
 package org.pinion.buckets;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
 import org.pinion.buckets.api.StoredObject;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
@@ -31,24 +28,26 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
+import org.pinion.toolkit.guard.Guards;
 
-/** Writes and ends versions, so that an acknowledged one always has its pin. Thread-safe; methods block. */
+/** Writes versions, so that an acknowledged one always has its pin. Thread-safe; methods block. */
 final class VersionWriter {
-    /** Well below {@link BucketSweep#ORPHAN_AGE}, after which an owner without its version is ended. */
+    /** Well below {@link OrphanWatch#AGE}, after which an owner without its version is ended. */
     private static final Duration MAX_WRITE_TIME = Duration.ofMinutes(30);
 
     /** For blocks that the holders have been sent, and need not fetch. */
     private static final Duration DELIVERED_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(5);
-    private static final int MAX_ATTEMPTS = 50;
     private static final int MAX_ATTRIBUTE_BYTES = 32 << 10;
 
     private final BucketTables tables;
     private final ObjectOwners owners;
-    private final BucketUsage usage;
+    private final VersionCommits commits;
+    private final Guards guards;
     private final Executors executors;
     private final Part<PinStorage> storage;
 
@@ -57,24 +56,27 @@ final class VersionWriter {
      *
      * @param holders the peers that have or should get the blocks
      * @param isDelivered whether they have them
-     * @param check gets the current version, and throws if it must not be replaced
+     * @param check gets the records and the current version, and throws if that must not be replaced
      * @param isConditional whether that check has to hold at the commit
      * @param heartbeat runs while the copies are awaited
+     * @param consumed the upload and the parts that the version completes, whose bytes the quota has counted; otherwise empty
      */
     record Terms(
             List<PeerId> holders,
             boolean isDelivered,
-            Consumer<Optional<ObjectVersion>> check,
+            BiConsumer<BucketReader, Optional<ObjectVersion>> check,
             boolean isConditional,
-            Runnable heartbeat) {
-        static final Terms PLAIN = new Terms(List.of(), true, current -> {}, false, () -> {});
+            Runnable heartbeat,
+            List<ObjectVersion> consumed) {
+        static final Terms PLAIN = new Terms(List.of(), true, (reader, current) -> {}, false, () -> {}, List.of());
     }
 
-    VersionWriter(BucketTables tables, ObjectOwners owners, BucketUsage usage, Parts parts, Executors executors) {
-        this.tables = tables;
+    VersionWriter(VersionCommits commits, ObjectOwners owners, Guards guards, Parts parts) {
+        this.commits = commits;
+        tables = commits.tables();
         this.owners = owners;
-        this.usage = usage;
-        this.executors = executors;
+        this.guards = guards;
+        executors = commits.executors();
         storage = parts.of(PinStorage.class);
     }
 
@@ -95,27 +97,58 @@ final class VersionWriter {
     }
 
     /** Pins a version, waits for its copies, makes it the current one at a majority, and ends those that it replaces. */
-    void write(ObjectVersion entry, Terms terms) {
+    void write(BucketReader barrier, ObjectVersion entry, Terms terms) {
         if (entry.hasPin()) {
-            try {
-                pin(entry, terms);
-            } catch (RuntimeException notStored) {
-                abandon(entry);
-                throw notStored;
-            }
+            long began = executors.nanoTime();
+            writeOwner(entry, terms);
+            orAbandon(entry, () -> pin(entry, terms, began));
         }
-        commit(entry, terms);
-        List<ObjectVersion> versions = tables.versions(entry.slot());
-        tables.replicate();
-        // The write has succeeded whatever becomes of this; the sweep ends what is left.
-        var unused = end(obsolete(versions));
+        // After a failed commit the owner stays, because the version may still take effect.
+        boolean isWritten = commits.put(
+                barrier,
+                entry,
+                terms.isConditional(),
+                (reader, current) -> orAbandon(entry, () -> {
+                    requireOwner(reader, entry);
+                    terms.check().accept(reader, current);
+                }),
+                terms.consumed());
+        if (!isWritten) {
+            abandon(entry);
+            throw contention();
+        }
     }
 
-    private void pin(ObjectVersion entry, Terms terms) {
-        long began = executors.nanoTime();
-        OwnerRow owner = OwnerRow.of(entry);
-        tables.owners().put(owner.key(), owner);
-        usage.added(owner);
+    static ClusterException contention() {
+        return new ClusterException(ErrorCode.UNAVAILABLE, "too many clients write this key at once; try again");
+    }
+
+    /** From here on the version counts against its user's quota. */
+    private void writeOwner(ObjectVersion entry, Terms terms) {
+        OwnerRow owner = terms.consumed().isEmpty()
+                ? OwnerRow.of(entry)
+                : OwnerRow.of(entry).withoutBytes();
+        Runnable write = () -> tables.owners().put(owner.key(), owner);
+        if (owner.user().isEmpty() || owner.bytes() == 0) {
+            write.run();
+        } else {
+            guards.admit(owner.user(), owner.bytes(), write);
+        }
+    }
+
+    /** A version whose owner has ended would replace the object by nothing. */
+    private static void requireOwner(BucketReader reader, ObjectVersion entry) {
+        if (!reader.isLive(entry)) {
+            throw new ClusterException(
+                    ErrorCode.TIMEOUT, "the write of " + entry.cid() + " took so long that it was given up; try again");
+        }
+    }
+
+    private void pin(ObjectVersion entry, Terms terms, long began) {
+        if (tables.commits().isBehind()) {
+            // The pin is derived from this peer's own records, which have to include the bucket's copies.
+            tables.catchUp();
+        }
         owners.claim(entry, terms.holders());
         Duration timeout = terms.isDelivered() ? DELIVERED_TIMEOUT : MAX_WRITE_TIME;
         CompletableFuture<StorageStatus> stored =
@@ -134,82 +167,19 @@ final class VersionWriter {
         }
     }
 
-    /** Ends the owner of a version that is certain not to be written. */
+    private void orAbandon(ObjectVersion entry, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException notWritten) {
+            abandon(entry);
+            throw notWritten;
+        }
+    }
+
+    /** Ends the owner of a version that is certain not to be written. If that fails, the sweep does it. */
     private void abandon(ObjectVersion entry) {
         if (entry.hasPin()) {
-            var unused = endOwner(entry.ownerKey(), null);
+            var unused = commits.ownerEnd(entry.ownerKey(), null).commitAsync(RecordCommit.Durability.LOCAL);
         }
-    }
-
-    /** Where conditions are checked, every write has one: a slow plain write could otherwise land below a conditional one that has missed it. */
-    private void commit(ObjectVersion entry, Terms terms) {
-        boolean checksAtCommit = terms.isConditional()
-                || (entry.isObject() && tables.quorum().get().checksConditions());
-        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            List<ObjectVersion> versions = tables.versions(entry.slot());
-            try {
-                terms.check().accept(versions.stream().filter(tables::isLive).findFirst());
-            } catch (RuntimeException refused) {
-                abandon(entry);
-                throw refused;
-            }
-            ObjectVersion newest = versions.isEmpty() ? null : versions.get(0);
-            ObjectVersion placed = entry.above(newest);
-            if (!checksAtCommit) {
-                tables.keys().put(placed.rowKey(), placed);
-                return;
-            }
-            if (tables.keys()
-                    .addIfFirst(placed.rowKey(), placed, placed.slot(), newest == null ? "" : newest.rowKey())) {
-                return;
-            }
-        }
-        abandon(entry);
-        throw new ClusterException(ErrorCode.UNAVAILABLE, "too many clients write this key at once; try again");
-    }
-
-    /** The versions of one key other than the current one. A majority must have that one before they are ended. */
-    List<ObjectVersion> obsolete(List<ObjectVersion> versions) {
-        List<ObjectVersion> others = new ArrayList<>(versions);
-        versions.stream().filter(tables::isLive).findFirst().ifPresent(others::remove);
-        return others;
-    }
-
-    /** Deletes keys at a majority. */
-    void delete(List<String> slots) {
-        // A conditional write that got in between has seen the old version, so it precedes this deletion and goes too.
-        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            List<ObjectVersion> versions = slots.stream()
-                    .flatMap(slot -> tables.versions(slot).stream())
-                    .toList();
-            if (versions.isEmpty()) {
-                tables.replicate();
-                return;
-            }
-            BucketTables.await(end(versions), "deleting the records, which may still take effect,");
-        }
-        throw new ClusterException(ErrorCode.UNAVAILABLE, "other clients keep writing these keys; try again");
-    }
-
-    /** Ends versions that are sorted as in their table. The oldest go first, so that none becomes current again. Never blocks. */
-    CompletionStage<Void> end(List<ObjectVersion> versions) {
-        List<CompletableFuture<?>> writes = new ArrayList<>();
-        for (int i = versions.size() - 1; i >= 0; i--) {
-            ObjectVersion entry = versions.get(i);
-            writes.add(tables.keys()
-                    .deleteAsync(entry.rowKey())
-                    .thenCompose(deleted -> entry.hasPin()
-                            ? endOwner(entry.ownerKey(), entry.isObject() ? entry : null)
-                            : CompletableFuture.completedFuture(null))
-                    .toCompletableFuture());
-        }
-        return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
-    }
-
-    /** Every peer has the pin reviewed when the end arrives. Never blocks. */
-    CompletionStage<Void> endOwner(String ownerKey, @Nullable ObjectVersion restorable) {
-        return tables.ends()
-                .putAsync(ownerKey, new OwnerEndRow(executors.clock().instant(), restorable))
-                .thenCompose(ended -> tables.owners().deleteAsync(ownerKey));
     }
 }

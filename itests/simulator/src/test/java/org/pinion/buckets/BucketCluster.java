@@ -14,6 +14,7 @@
 package org.pinion.buckets;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.pinion.buckets.api.Buckets;
@@ -27,8 +28,9 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.datastore.Space;
 
-/** Three simulated peers with buckets. An object's content is a number. */
+/** Simulated peers with buckets. An object's content is a number. */
 final class BucketCluster implements AutoCloseable {
     static final Caller ADA = Caller.user("ada", Role.OWN, "key");
     static final String BUCKET = "photos";
@@ -36,9 +38,13 @@ final class BucketCluster implements AutoCloseable {
     final SimulatedCluster cluster;
 
     BucketCluster(SimulatedCluster.Mode mode, long seed) {
-        cluster = new SimulatedCluster(mode, seed);
+        this(new SimulatedCluster(mode, seed), 3);
+    }
+
+    BucketCluster(SimulatedCluster cluster, int peers) {
+        this.cluster = cluster;
         cluster.section("maintenance.trash").put("retention", "24h");
-        cluster.start(3).peers.forEach(BucketCluster::startBundle);
+        cluster.start(peers).peers.forEach(BucketCluster::startBundle);
         cluster.settle();
         buckets(0).create(ADA, BUCKET);
     }
@@ -88,6 +94,24 @@ final class BucketCluster implements AutoCloseable {
 
     BucketTables tables(int peer) {
         return BucketTables.open(cluster.peer(peer).process().parts);
+    }
+
+    /** The rows of a peer's agenda. */
+    List<String> chores(int peer) {
+        return SimulatedCluster.drain(
+                        cluster.peer(peer).disk.scan(Space.META, ascii("buckets/due/"), ascii("buckets/due0")))
+                .stream()
+                .map(row -> new String(row.key(), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Sets the clocks of all peers ahead of the true time. */
+    void setClocksAhead(Duration time) {
+        cluster.peers.forEach(peer -> peer.clockOffset = time);
     }
 
     @Override

@@ -231,8 +231,7 @@ class BucketsTest {
         cluster.run(Duration.ofMinutes(12));
         assertThat(buckets.open(2).parts(upload, 0, 10)).hasSize(1);
         cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(8));
-        buckets.open(0).setCopies(2, 2);
-        cluster.run(Duration.ofMinutes(25));
+        cluster.run(Duration.ofMinutes(10));
         assertThat(buckets.open(2).findUpload("large", upload.id())).isEmpty();
         assertThat(buckets.pins()).isEmpty();
     }

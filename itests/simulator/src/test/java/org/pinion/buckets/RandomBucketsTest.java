@@ -63,7 +63,7 @@ class RandomBucketsTest {
             IntStream.range(0, 3)
                     .filter(peer -> !buckets.cluster.peer(peer).isUp())
                     .forEach(buckets::restart);
-            buckets.cluster.run(BucketSweep.ORPHAN_AGE.plusMinutes(30));
+            buckets.cluster.run(OrphanWatch.AGE.plusMinutes(30));
             assertThat(writes).as("acknowledged writes").anyMatch(write -> write.acknowledged < Long.MAX_VALUE);
             List<Cid> kept = KEYS.stream()
                     .map(key -> read(0, key))

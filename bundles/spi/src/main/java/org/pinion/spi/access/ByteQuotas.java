@@ -23,6 +23,15 @@ public interface ByteQuotas {
     Optional<Allowance> allowance(String user);
 
     /**
+     * Runs a write if its bytes fit into a user's quota. Concurrent calls on one peer never exceed the quota together, and uploads that are still
+     * running refuse none of them. It may wait for the user's other writes, for up to a minute.
+     *
+     * @param write makes a {@link UsageSource} of this peer report the bytes before it returns
+     * @throws QuotaExceededException if they do not fit; the write has not run then
+     */
+    void admit(String user, long bytes, Runnable write);
+
+    /**
      * The state of one quota.
      *
      * @param usedBytes everything that counts against it; more than the limit after that was lowered

@@ -14,6 +14,7 @@
 package org.pinion.spi.access;
 
 import java.util.Map;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Registered as a service, it reports content that a bundle keeps for users, which counts against their quotas. Any thread that may block. */
@@ -21,9 +22,24 @@ import org.osgi.annotation.versioning.ConsumerType;
 @FunctionalInterface
 public interface UsageSource {
     /**
-     * The bytes by user, as this peer knows them. It is asked during uploads, so a source with many records has to cache it.
+     * The bytes by user, as this peer knows them.
      *
      * @throws org.pinion.spi.ClusterException if the usage is unknown, which refuses what would need the quota
      */
     Map<String, Long> bytesByUser();
+
+    /** The bytes of one user; it fails as {@link #bytesByUser} does. It is asked during uploads, so a source with many records needs a counter. */
+    default long bytesOf(String user) {
+        return bytesByUser().getOrDefault(user, 0L);
+    }
+
+    /** The objects of one user, for display; empty if this source keeps no objects. */
+    default Optional<ObjectCount> objectsOf(String user) {
+        return Optional.empty();
+    }
+
+    /** As {@link #objectsOf}, for all users and the operator together. */
+    default Optional<ObjectCount> allObjects() {
+        return Optional.empty();
+    }
 }

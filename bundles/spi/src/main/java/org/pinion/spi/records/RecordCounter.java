@@ -21,7 +21,7 @@ package org.pinion.spi.records;
  * @param table the table
  * @param keyPrefix only the rows whose keys begin with it are counted
  * @param groupField a text field; each of its values has its own {@link RecordCounts.Count}
- * @param sumField an integer field, which counts as 0 where it is missing
+ * @param sumField an integer field, which counts as 0 where it is missing; {@code true} counts as 1
  */
 public record RecordCounter(String name, String table, String keyPrefix, String groupField, String sumField) {
     /** Throws {@link IllegalArgumentException} if the name or the table is not valid as the name of a table. */

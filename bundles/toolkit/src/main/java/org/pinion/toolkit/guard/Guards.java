@@ -30,6 +30,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.ByteQuotas;
+import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.denylist.Denylist;
@@ -128,6 +129,37 @@ public final class Guards {
         return require(Guard.Aspect.ALLOWANCE, true).stream()
                 .flatMap(guard -> guard.allowance(user).stream())
                 .min(Comparator.comparingLong(quota -> quota.allowedBytes() - quota.usedBytes()));
+    }
+
+    /**
+     * Runs a write if every guard leaves a user room for its bytes. A guard that is also a {@link ByteQuotas} {@linkplain ByteQuotas#admit admits}
+     * it, which is exact among concurrent writes. The others are asked for their allowance.
+     *
+     * @throws QuotaExceededException if the bytes do not fit; the write has not run then
+     */
+    public void admit(String user, long bytes, Runnable write) {
+        Runnable admitted = write;
+        for (Guard guard : require(Guard.Aspect.ALLOWANCE, true)) {
+            if (guard instanceof ByteQuotas quotas) {
+                Runnable inner = admitted;
+                admitted = () -> quotas.admit(user, bytes, inner);
+            } else {
+                guard.allowance(user).ifPresent(quota -> requireRoom(user, bytes, quota));
+            }
+        }
+        admitted.run();
+    }
+
+    private static void requireRoom(String user, long bytes, ByteQuotas.Allowance quota) {
+        if (bytes > quota.allowedBytes() - quota.usedBytes()) {
+            throw new QuotaExceededException(
+                    "the content has " + bytes + " bytes, and " + user + " uses " + quota.usedBytes()
+                            + " of the allowed " + quota.allowedBytes()
+                            + "; delete something, or ask for a larger quota",
+                    "bytes",
+                    quota.usedBytes(),
+                    quota.allowedBytes());
+        }
     }
 
     /** The running guards, once none with the aspect is absent. */

@@ -15,6 +15,7 @@ package org.pinion.access.requests;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
@@ -25,6 +26,7 @@ import org.pinion.json.model.requests.UserRequest;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.ObjectCount;
 import org.pinion.spi.access.Users;
 import org.pinion.spi.config.ByteSize;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -244,6 +246,7 @@ final class QuotaEndpoints implements EndpointProvider {
     private Document line(String user, Usage usage) {
         Quota quota = quotas.of(user);
         boolean isDefault = user.equals(Quotas.EVERYBODY);
+        Optional<ObjectCount> objects = isDefault ? Optional.empty() : quotas.objectsOf(user);
         return new org.pinion.json.model.requests.Quota(
                 user,
                 !quotas.own(user).equals(Quota.INHERITED),
@@ -256,7 +259,12 @@ final class QuotaEndpoints implements EndpointProvider {
                 (isDefault ? "* (default)" : user) + ": size "
                         + share(isDefault, usage.allBytes(), quota.bytes(), ReportTexts::size)
                         + ", pins " + share(isDefault, usage.pins(), quota.pins(), Long::toString)
-                        + ", unfinished " + share(isDefault, usage.unfinished(), quota.unfinished(), Long::toString));
+                        + ", unfinished " + share(isDefault, usage.unfinished(), quota.unfinished(), Long::toString)
+                        + objects.filter(count -> count.objects() > 0)
+                                .map(count -> ", objects " + count.objects())
+                                .orElse(""),
+                objects.map(ObjectCount::objects).orElse(null),
+                objects.map(ObjectCount::bytes).orElse(null));
     }
 
     private static String share(boolean onlyLimit, long used, long limit, LongFunction<String> format) {

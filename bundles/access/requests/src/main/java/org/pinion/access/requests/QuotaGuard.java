@@ -28,7 +28,7 @@ import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TableRows;
 
 /** The guard {@code quota}, which is in use while the cluster has any quota. Any thread. */
-final class QuotaGuard implements Guard {
+final class QuotaGuard implements Guard, ByteQuotas {
     /** Only the keys matter, so an unreadable quota counts too. */
     private static final Table<String> QUOTAS = Table.of("quotas", RowCodec.TEXT);
 
@@ -79,5 +79,10 @@ final class QuotaGuard implements Guard {
     @Override
     public Optional<ByteQuotas.Allowance> allowance(String user) {
         return quotas.allowance(user);
+    }
+
+    @Override
+    public void admit(String user, long bytes, Runnable write) {
+        quotas.admit(user, bytes, write);
     }
 }

@@ -13,15 +13,18 @@
  */
 package org.pinion.access.requests;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.access.ByteQuotas;
+import org.pinion.spi.access.ObjectCount;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.access.UsageSource;
 import org.pinion.spi.names.VersionOwners;
@@ -45,6 +48,8 @@ final class Quotas implements ByteQuotas {
     /** How many unfinished requests of a user are checked for a size when the usage is asked for. */
     private static final int REFRESHED = 1_000;
 
+    private static final Duration MAX_ADMISSION_WAIT = Duration.ofMinutes(1);
+
     private final TableRows<Quota> limits;
     private final Part<VersionOwners> versions;
     private final Part<VersionReservations> reservations;
@@ -54,8 +59,7 @@ final class Quotas implements ByteQuotas {
     private final RequestIndexer indexer;
     private final SharedPins pins;
 
-    /** The bytes of the uploads that are in progress on this peer, by user. */
-    private final Map<String, Long> uploading = new ConcurrentHashMap<>();
+    private final UnstoredBytes unstored = new UnstoredBytes();
 
     Quotas(Parts parts, RequestRows rows, RequestIndexer indexer, SharedPins pins) {
         limits = TABLE.open(parts);
@@ -107,7 +111,7 @@ final class Quotas implements ByteQuotas {
 
     /** Adds what counts without being a request. */
     Usage withOtherBytes(String user, Usage usage) {
-        return usage.plus(Usage.ofBytes(uploading.getOrDefault(user, 0L))).plus(ofVersions(user));
+        return usage.plus(Usage.ofBytes(unstored.of(user))).plus(ofVersions(user));
     }
 
     /** The kept versions of a user's sites and the content of other bundles count with their bytes, and the versions of pin names as pins too. */
@@ -119,7 +123,7 @@ final class Quotas implements ByteQuotas {
                 .mapToLong(cid -> Math.max(0, pins.size(cid)))
                 .sum();
         for (UsageSource source : otherSources) {
-            bytes += source.bytesByUser().getOrDefault(user, 0L);
+            bytes += source.bytesOf(user);
         }
         return new Usage(bytes, 0, ofPins.size(), 0);
     }
@@ -146,6 +150,44 @@ final class Quotas implements ByteQuotas {
         }
         indexer.refreshExactly();
         return Optional.of(new Allowance(usage(user).allBytes(), allowed));
+    }
+
+    /** The reservation is made before the usage is read, so of two concurrent changes of any kind at least one sees the other. */
+    @Override
+    public void admit(String user, long bytes, Runnable write) {
+        Quota quota = of(user);
+        if (quota.bytes() == Quota.UNLIMITED) {
+            write.run();
+            return;
+        }
+        UnstoredBytes.Reservation own = new UnstoredBytes.Reservation(bytes);
+        List<UnstoredBytes.Reservation> earlier = unstored.reserve(user, own);
+        try {
+            if (bytes > quota.bytes() - UnstoredBytes.sum(earlier) - committedBytes(user, quota)) {
+                // An earlier write may fail, or count twice for a moment, so only its outcome can refuse this one.
+                Waits.await(
+                        CompletableFuture.allOf(
+                                earlier.stream().map(one -> one.ended).toArray(CompletableFuture<?>[]::new)),
+                        MAX_ADMISSION_WAIT,
+                        "waiting for the other writes of " + user);
+                quota.checkBytes(user, committedBytes(user, quota), bytes, true);
+            }
+            write.run();
+        } finally {
+            unstored.release(user, own);
+        }
+    }
+
+    private long committedBytes(String user, Quota quota) {
+        indexer.refreshExactly();
+        return reservedBytes(user, quota) + storedBytes(user);
+    }
+
+    /** The objects that other bundles keep for a user; empty if none of them keeps objects. */
+    Optional<ObjectCount> objectsOf(String user) {
+        return otherSources.stream()
+                .flatMap(source -> source.objectsOf(user).stream())
+                .reduce(ObjectCount::plus);
     }
 
     /** The usage as exactly as this peer can know it. */
@@ -184,13 +226,8 @@ final class Quotas implements ByteQuotas {
         quota.check(request.user(), usage(request.user()).plus(reserved).minus(own), own);
     }
 
-    /** Counts bytes of an upload in progress, or with a negative number stops counting them; returns the sum for the user. */
-    long countUpload(String user, long bytes) {
-        Long sum = uploading.compute(user, (name, before) -> {
-            long after = (before == null ? 0 : before) + bytes;
-            return after == 0 ? null : after;
-        });
-        return sum == null ? 0 : sum;
+    UnstoredBytes unstored() {
+        return unstored;
     }
 
     /** The bytes of a user's requests and published versions, without uploads. */

@@ -41,6 +41,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.PinCodec;
+import org.pinion.toolkit.job.ChangeLogs;
 import org.pinion.toolkit.table.TableRows;
 
 /**
@@ -79,7 +80,7 @@ final class RequestIndexer {
     private ChangeLogs.@Nullable Place checkpoint;
 
     RequestIndexer(RequestRows rows, Parts parts) {
-        logs = new ChangeLogs(parts, "index");
+        logs = new ChangeLogs(parts, "requests/lindex");
         this.rows = rows;
         records = RequestRecords.ENCODED.open(parts);
         codec = parts.of(PinCodec.class);

@@ -34,6 +34,7 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.UserUnpins;
+import org.pinion.toolkit.job.ChangeLogs;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
@@ -71,7 +72,7 @@ final class RequestReviewJob implements Job.Step {
     RequestReviewJob(RequestServices services) {
         this.services = services;
         owners = services.parts().of(PinOwners.class);
-        logs = new ChangeLogs(services.parts(), "review");
+        logs = new ChangeLogs(services.parts(), "requests/lreview");
         roundDueNanos = services.executors().nanoTime();
     }
 

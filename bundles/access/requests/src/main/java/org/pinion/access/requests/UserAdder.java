@@ -164,12 +164,29 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
         @Override
         public void receive(int bytes) {
             if (blocks++ % BLOCKS_PER_LOOKUP == 0) {
-                quota = quotas.of(caller.user());
-                storedBytes = quotas.storedBytes(caller.user());
+                lookUp();
             }
             counted += bytes;
-            long otherUploads = quotas.countUpload(caller.user(), bytes) - counted;
-            quota.checkBytes(caller.user(), storedBytes + otherUploads, counted, true);
+            long uploading = quotas.unstored().count(caller.user(), bytes);
+            if (quota.bytes() != Quota.UNLIMITED && uploading > quota.bytes() - storedBytes) {
+                refuseUnlessFreed();
+            }
+        }
+
+        private void lookUp() {
+            quota = quotas.of(caller.user());
+            storedBytes = quota.bytes() == Quota.UNLIMITED ? 0 : quotas.storedBytes(caller.user());
+        }
+
+        /** This only ends a hopeless upload early. The exact check is made where its request or its owner is written. */
+        private void refuseUnlessFreed() {
+            lookUp();
+            long needed = counted;
+            long room = quota.bytes() == Quota.UNLIMITED ? Long.MAX_VALUE : quota.bytes() - storedBytes;
+            quotas.unstored().dropIfOver(caller.user(), needed, room).ifPresent(otherUploads -> {
+                counted = 0;
+                quota.checkBytes(caller.user(), storedBytes + otherUploads, needed, true);
+            });
         }
 
         @Override
@@ -219,7 +236,7 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
         }
 
         void stopCounting() {
-            quotas.countUpload(caller.user(), -counted);
+            quotas.unstored().count(caller.user(), -counted);
             counted = 0;
         }
     }

@@ -135,7 +135,9 @@ public final class RecordCounters {
         }
         for (RecordCounter counter : counters) {
             if (field(fields, counter.groupField()) instanceof String group) {
-                long amount = field(fields, counter.sumField()) instanceof Number number ? number.longValue() : 0;
+                Object summed = field(fields, counter.sumField());
+                long amount =
+                        summed instanceof Number number ? number.longValue() : Boolean.TRUE.equals(summed) ? 1 : 0;
                 deltas.merge(groups(counter) + group, new Count(sign, sign * amount), RecordCounters::plus);
             }
         }

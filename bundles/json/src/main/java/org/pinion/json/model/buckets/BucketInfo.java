@@ -14,6 +14,7 @@
 package org.pinion.json.model.buckets;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
 
@@ -30,5 +31,16 @@ public record BucketInfo(
         int minCopies,
 
         @DocumentField("The copies that the cluster aims for")
-        int maxCopies)
-        implements Document {}
+        int maxCopies,
+
+        @DocumentField(value = "Its objects, as the responding peer has them", optional = true) @Nullable
+        Long objects,
+
+        @DocumentField(value = "The sum of their lengths", optional = true) @Nullable
+        Long bytes)
+        implements Document {
+    /** A bucket without its counts. */
+    public BucketInfo(String name, String user, Instant created, int minCopies, int maxCopies) {
+        this(name, user, created, minCopies, maxCopies, null, null);
+    }
+}

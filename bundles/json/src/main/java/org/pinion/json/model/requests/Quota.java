@@ -13,6 +13,7 @@
  */
 package org.pinion.json.model.requests;
 
+import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
 
@@ -26,5 +27,28 @@ public record Quota(
         @DocumentField("-1 is unlimited") long maxPins,
         long unfinished,
         @DocumentField("-1 is unlimited") long maxUnfinished,
-        String message)
-        implements Document {}
+        String message,
+
+        @DocumentField(
+                value = "The objects that the user has written into buckets; absent on a peer without buckets",
+                optional = true)
+        @Nullable
+        Long objects,
+
+        @DocumentField(value = "The sum of their lengths", optional = true) @Nullable
+        Long objectBytes)
+        implements Document {
+    /** The same without objects. */
+    public Quota(
+            String user,
+            boolean ownQuota,
+            long bytes,
+            long maxBytes,
+            long pins,
+            long maxPins,
+            long unfinished,
+            long maxUnfinished,
+            String message) {
+        this(user, ownQuota, bytes, maxBytes, pins, maxPins, unfinished, maxUnfinished, message, null, null);
+    }
+}

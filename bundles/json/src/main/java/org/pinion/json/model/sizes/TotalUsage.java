@@ -14,6 +14,7 @@
 package org.pinion.json.model.sizes;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
 
@@ -27,5 +28,18 @@ public record TotalUsage(
         @DocumentField("All allocated copies of those pins") long replicatedBytes,
         long estimatedPins,
         long unknownPins,
-        Instant countedAt)
-        implements Document {}
+        Instant countedAt,
+
+        @DocumentField(value = "The objects in all buckets; absent on a peer without buckets", optional = true)
+        @Nullable
+        Long objects,
+
+        @DocumentField(value = "The sum of their lengths", optional = true) @Nullable
+        Long objectBytes)
+        implements Document {
+    /** The same without objects. */
+    public TotalUsage(
+            long pins, long bytes, long replicatedBytes, long estimatedPins, long unknownPins, Instant countedAt) {
+        this(pins, bytes, replicatedBytes, estimatedPins, unknownPins, countedAt, null, null);
+    }
+}

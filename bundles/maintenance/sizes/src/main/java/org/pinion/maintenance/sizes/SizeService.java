@@ -20,6 +20,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.access.UsageSource;
 import org.pinion.spi.capacity.FetchProgress;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.PinSize;
@@ -94,7 +95,7 @@ final class SizeService implements SizeRecorder, SizeReports, StatusListener {
             }
         });
         UsageCounter counter = new UsageCounter(executors, parts.of(PinState.class), store, ledger);
-        usage = new UsageEndpoints(counter, space, parts.of(PeerNames.class));
+        usage = new UsageEndpoints(counter, space, parts.of(PeerNames.class), parts.all(UsageSource.class, () -> {}));
     }
 
     /** Registers the services and starts the background work. */

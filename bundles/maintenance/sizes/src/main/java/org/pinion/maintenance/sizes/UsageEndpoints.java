@@ -27,6 +27,8 @@ import org.pinion.json.document.Documents;
 import org.pinion.json.model.sizes.MetadataUsage;
 import org.pinion.json.model.sizes.PeerUsage;
 import org.pinion.json.model.sizes.TotalUsage;
+import org.pinion.spi.access.ObjectCount;
+import org.pinion.spi.access.UsageSource;
 import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -45,8 +47,10 @@ final class UsageEndpoints implements EndpointProvider {
     private final UsageCounter counter;
     private final PeerSpaces spaces;
     private final Part<PeerNames> names;
+    private final List<UsageSource> sources;
 
-    UsageEndpoints(UsageCounter counter, PeerSpaces spaces, Part<PeerNames> names) {
+    UsageEndpoints(UsageCounter counter, PeerSpaces spaces, Part<PeerNames> names, List<UsageSource> sources) {
+        this.sources = sources;
         this.counter = counter;
         this.spaces = spaces;
         this.names = names;
@@ -86,10 +90,11 @@ final class UsageEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .response(Documents.json(TotalUsage.class))
                         .command(withSums(EndpointCommand.of("usage total")
-                                .example("{}", "shows the size of one copy and of all replicas")
-                                .describedAs(
-                                        "The size of a pin is the sum of its distinct blocks. A block that two pins "
-                                                + "share counts in both.")))
+                                        .example("{}", "shows the size of one copy and of all replicas")
+                                        .describedAs(
+                                                "The size of a pin is the sum of its distinct blocks. A block that two pins "
+                                                        + "share counts in both. OBJECTS counts those in buckets."))
+                                .column("OBJECTS", "objects"))
                         .jsonOf((self, call) -> self.total()),
                 Endpoint.get(
                                 "UsageByMetadata",
@@ -154,13 +159,17 @@ final class UsageEndpoints implements EndpointProvider {
     TotalUsage total() {
         UsageCounter.Totals totals = counter.totals();
         UsageSum sum = totals.sums().all();
+        Optional<ObjectCount> objects =
+                sources.stream().flatMap(source -> source.allObjects().stream()).reduce(ObjectCount::plus);
         return new TotalUsage(
                 sum.pins,
                 sum.bytes(),
                 totals.sums().replicatedBytes(names.get().members().size()),
                 sum.estimated,
                 sum.unknown,
-                totals.countedAt());
+                totals.countedAt(),
+                objects.map(ObjectCount::objects).orElse(null),
+                objects.map(ObjectCount::bytes).orElse(null));
     }
 
     List<MetadataUsage> byMetadata(String key, int limit) {

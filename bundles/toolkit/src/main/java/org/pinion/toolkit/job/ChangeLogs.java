@@ -11,11 +11,12 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.access.requests;
+package org.pinion.toolkit.job;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -26,51 +27,75 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.PinChanges;
-import org.pinion.toolkit.table.TableRows;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the logs of changed pins and records for one reader, and stores its place in them. Blocks; any thread. */
-final class ChangeLogs {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.access.requests");
+/**
+ * Reads the logs of changed pins and records for one reader, and stores its place in them, so that a job follows the changes across restarts
+ * instead of scanning its tables. For pins alone there is {@link PinFeed}. Any thread; blocks on the disk.
+ */
+public final class ChangeLogs {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.toolkit");
     private static final int PAGE = 8192;
 
     private final Part<Datastore> store;
     private final Part<PinChanges> pins;
-    private final TableRows<byte[]> records;
+    private final Part<ClusterRecords> records;
     private final byte[] row;
 
-    /** A position in both logs. */
-    record Place(PinChanges.Position pins, long records) {}
+    /**
+     * A position in both logs.
+     *
+     * @param pins the position in that of the pins
+     * @param records the sequence number in that of the records
+     */
+    public record Place(PinChanges.Position pins, long records) {}
 
-    /** Consecutive changes, and the place behind them. */
-    record Page(List<Cid> pins, List<RecordChanges.Change> records, Place next) {
-        boolean isFull() {
+    /**
+     * Consecutive changes, the oldest first and possibly repeated.
+     *
+     * @param pins the CIDs of changed pins
+     * @param records the changed records of all tables
+     * @param next the place behind them
+     */
+    public record Page(List<Cid> pins, List<RecordChanges.Change> records, Place next) {
+        /** Copies the lists. */
+        public Page {
+            pins = List.copyOf(pins);
+            records = List.copyOf(records);
+        }
+
+        /** Whether more changes may be waiting. */
+        public boolean isFull() {
             return pins.size() >= PAGE || records.size() >= PAGE;
         }
     }
 
-    ChangeLogs(Parts parts, String reader) {
+    /**
+     * The logs for one reader.
+     *
+     * @param row the key in {@link Space#META} that stores its place
+     */
+    public ChangeLogs(Parts parts, String row) {
         store = parts.of(Datastore.class);
         pins = parts.of(PinChanges.class);
-        records = RequestRecords.ENCODED.open(parts);
-        row = ("requests/l" + reader).getBytes(StandardCharsets.US_ASCII);
+        records = parts.of(ClusterRecords.class);
+        this.row = row.getBytes(StandardCharsets.US_ASCII);
     }
 
     /** The place behind the latest changes; null if a third-party consensus keeps no log. */
-    @Nullable
-    Place end() {
-        return records.changeLog()
+    public @Nullable Place end() {
+        return recordLog()
                 .map(log -> new Place(pins.get().end(), log.nextChange()))
                 .orElse(null);
     }
 
-    /** The next changes; null if the place is unusable, so that the reader has to read all requests. */
-    @Nullable
-    Page after(@Nullable Place place, boolean withPins) {
-        RecordChanges log = records.changeLog().orElse(null);
+    /** The next changes; null if the place is unusable, so that the reader has to read all its records. */
+    public @Nullable Page after(@Nullable Place place, boolean withPins) {
+        RecordChanges log = recordLog().orElse(null);
         if (place == null
                 || log == null
                 || place.pins.epoch() != pins.get().end().epoch()) {
@@ -84,8 +109,12 @@ final class ChangeLogs {
                 : new Page(cids.cids(), keys, new Place(cids.next(), place.records + keys.size()));
     }
 
-    @Nullable
-    Place saved() {
+    private Optional<RecordChanges> recordLog() {
+        return records.get() instanceof RecordChanges log ? Optional.of(log) : Optional.empty();
+    }
+
+    /** The stored place; null if there is none. */
+    public @Nullable Place saved() {
         try {
             byte[] value = store.get().get(Space.META, row);
             ByteBuffer in = value == null ? null : ByteBuffer.wrap(value);
@@ -96,7 +125,7 @@ final class ChangeLogs {
     }
 
     /** Stores a place whose work is written. If that fails, as on a full disk, the reader only repeats some work. */
-    void save(@Nullable Place place) {
+    public void save(@Nullable Place place) {
         if (place == null || place.equals(saved())) {
             return;
         }

@@ -1,0 +1,78 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.util.List;
+
+/**
+ * Something that the {@link BucketSweep} has to look at.
+ *
+ * @param key what its kind says
+ */
+record Chore(Kind kind, String key) {
+    /** The names are stored. */
+    enum Kind {
+        /** A slot, which may have hidden or ended versions, or an upload that expires. */
+        SLOT,
+        /** The prefix of an upload's parts, which go when the upload has ended. */
+        PARTS,
+        /** An owner that may never get its version. */
+        OWNER,
+        /** An end, which is deleted when it is old. */
+        END,
+        /** A CID whose pin may disagree with its owners. */
+        PIN,
+        /** A space whose pins are reviewed, followed by a slash and the key at which that goes on. */
+        SPACE,
+        /** A table whose records may have changed unnoticed, followed by a slash and the key at which its scan goes on. */
+        TABLE
+    }
+
+    /** What the change of a record may have left to do. */
+    static List<Chore> after(String table, String key) {
+        return switch (table) {
+            case BucketTables.KEYS -> ofVersion(key);
+            case BucketTables.OWNERS -> List.of(new Chore(Kind.OWNER, key), ofPin(key));
+            case BucketTables.ENDS -> List.of(new Chore(Kind.END, key), ofPin(key));
+            // The replication factors may have changed.
+            case BucketTables.BUCKETS ->
+                BucketRow.spacesOf(key).stream().map(Chore::ofSpace).toList();
+            default -> List.of();
+        };
+    }
+
+    private static List<Chore> ofVersion(String rowKey) {
+        int end = rowKey.indexOf('\0');
+        if (end < 0) {
+            return List.of();
+        }
+        Chore slot = new Chore(Kind.SLOT, rowKey.substring(0, end + 1));
+        return rowKey.startsWith(BucketRow.partsOf(""))
+                ? List.of(slot, new Chore(Kind.PARTS, rowKey.substring(0, rowKey.indexOf('/') + 1)))
+                : List.of(slot);
+    }
+
+    static Chore ofPin(String ownerKey) {
+        return new Chore(Kind.PIN, ownerKey.substring(0, Math.max(0, ownerKey.indexOf('/'))));
+    }
+
+    static Chore ofSpace(String space) {
+        return new Chore(Kind.SPACE, KeyCodec.start(space, ""));
+    }
+
+    /** The part of its key up to the first slash. */
+    String head() {
+        return key.substring(0, key.indexOf('/'));
+    }
+}

@@ -1,0 +1,181 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCommit.Durability;
+import org.pinion.toolkit.table.Commit;
+
+/**
+ * Completes what crashes and concurrent writers have left. This peer's records say whether a chore is due, and those behind a barrier what it
+ * ends. For the thread of the {@link BucketSweep}; methods block.
+ */
+final class Chores {
+    private static final Duration UPLOAD_LIFETIME = Duration.ofDays(7);
+
+    /** For so long, the trash can give an object back to its key. */
+    private static final Duration END_LIFETIME = Duration.ofDays(30);
+
+    private final BucketTables tables;
+    private final BucketReader local;
+    private final VersionCommits commits;
+    private final OrphanWatch orphans;
+    private final InstantSource clock;
+    private final Part<PinOwners> pins;
+
+    Chores(VersionCommits commits, Parts parts) {
+        this.commits = commits;
+        tables = commits.tables();
+        local = tables.local();
+        clock = commits.executors().clock();
+        orphans = new OrphanWatch(tables, parts, commits.executors());
+        pins = parts.of(PinOwners.class);
+    }
+
+    /** When a chore has to be done or looked at again; empty if nothing is left to do. */
+    Optional<Instant> dueAt(Chore chore, Instant now) {
+        String key = chore.key();
+        return switch (chore.kind()) {
+            case SLOT -> slotDueAt(local.versions(key), now);
+            case PARTS -> firstOf(local, key).map(part -> isAbandoned(local, part) ? now : nextHour(now));
+            case OWNER -> orphans.timeLeft(key).map(now::plus);
+            case END -> local.ends().get(key).map(end -> end.ended().plus(END_LIFETIME));
+            case PIN -> isSettled(key) ? Optional.empty() : Optional.of(now);
+            case SPACE -> firstOf(local, chore.head() + "/").map(any -> now);
+            case TABLE -> Optional.of(now);
+        };
+    }
+
+    private Optional<Instant> slotDueAt(List<ObjectVersion> versions, Instant now) {
+        if (!ending(local, versions).isEmpty()) {
+            return Optional.of(now);
+        }
+        return versions.stream().anyMatch(ObjectVersion::isUpload) ? Optional.of(nextHour(now)) : Optional.empty();
+    }
+
+    /** Most uploads end long before they expire, and their chores should not outlast them. Equal times make equal chores one. */
+    private static Instant nextHour(Instant now) {
+        return now.truncatedTo(ChronoUnit.HOURS).plus(1, ChronoUnit.HOURS);
+    }
+
+    private static Optional<ObjectVersion> firstOf(BucketReader reader, String prefix) {
+        return reader.keys().scan(prefix).take(1).stream().findFirst();
+    }
+
+    /** If the pin disagrees with its owners, this also has it adjusted. That queue is bounded, and lost in a crash. */
+    private boolean isSettled(String cid) {
+        return pins.get().review(Cid.parse(cid));
+    }
+
+    /** Whether buckets have a say in a pin. */
+    boolean concerns(Cid cid) {
+        return Stream.of(local.owners(), local.ends())
+                .anyMatch(table -> !table.keys(cid + "/").take(1).isEmpty());
+    }
+
+    /** The versions of one key other than the current one, or all of an upload that is too old. */
+    private List<ObjectVersion> ending(BucketReader reader, List<ObjectVersion> versions) {
+        List<ObjectVersion> ending = new ArrayList<>(versions);
+        versions.stream()
+                .filter(reader::isLive)
+                .findFirst()
+                .filter(current ->
+                        !current.isUpload() || !isOlder(current.object().modified(), UPLOAD_LIFETIME))
+                .ifPresent(ending::remove);
+        return ending;
+    }
+
+    private static boolean isAbandoned(BucketReader reader, ObjectVersion part) {
+        return reader.current(part.parent()).isEmpty();
+    }
+
+    private boolean isOlder(Instant time, Duration age) {
+        Instant limit = time.plus(age);
+        return clock.instant().isAfter(limit)
+                && pins.get().agreedTime().filter(limit::isBefore).isPresent();
+    }
+
+    /** Ends the versions that slots no longer need. */
+    void settle(List<String> slots) {
+        BucketReader reader = tables.barrier();
+        List<ObjectVersion> ending = slots.stream()
+                .flatMap(slot -> ending(reader, reader.versions(slot)).stream())
+                .toList();
+        // A majority must have the current versions before those below them end.
+        tables.replicate();
+        commits.end(ending);
+    }
+
+    /** Ends the parts of uploads that have ended. */
+    void endParts(List<String> prefixes) {
+        BucketReader reader = tables.barrier();
+        for (String prefix : prefixes) {
+            if (firstOf(reader, prefix)
+                    .filter(part -> isAbandoned(reader, part))
+                    .isPresent()) {
+                tables.replicate();
+                commits.end(reader.keys().scan(prefix).take(BucketSession.MAX_PARTS));
+            }
+        }
+    }
+
+    /** Ends owners that have been watched for long enough, and still have no version. */
+    void endOrphans(List<String> ownerKeys) {
+        BucketReader reader = tables.barrier();
+        for (String key : ownerKeys) {
+            if (reader.owners()
+                    .get(key)
+                    .filter(owner -> !reader.hasVersion(owner.slot(), key))
+                    .isPresent()) {
+                ObjectVersion restorable =
+                        reader.ends().get(key).map(OwnerEndRow::entry).orElse(null);
+                commits.ownerEnd(key, restorable).commit(Durability.MAJORITY);
+            }
+        }
+    }
+
+    /** Deletes old ends, at most as many as a commit takes. */
+    void prune(List<String> ownerKeys) {
+        BucketReader reader = tables.barrier();
+        Commit commit = tables.commits().begin();
+        ownerKeys.stream().filter(key -> isPrunable(reader, key)).forEach(key -> commit.delete(tables.ends(), key));
+        if (commit.size() > 0) {
+            commit.commit(Durability.MAJORITY);
+        }
+    }
+
+    /** Without its end, a record of the owner or of its version would count again, and a pin that lists it would stay. */
+    private boolean isPrunable(BucketReader reader, String key) {
+        OwnerEndRow end = reader.ends().get(key).orElse(null);
+        if (end == null
+                || !isOlder(end.ended(), END_LIFETIME)
+                || reader.owners().contains(key)) {
+            return false;
+        }
+        ObjectVersion entry = end.entry();
+        return (entry == null || !reader.hasVersion(entry.slot(), key))
+                && isSettled(Chore.ofPin(key).key());
+    }
+}
