@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.toolkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.api</artifactId>
     </dependency>
     <dependency>

@@ -27,6 +27,7 @@ import org.pinion.common.Waits;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.log.ConditionalCommand;
+import org.pinion.consensus.raft.log.EntryChanges;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.ipld.multiformats.Cid;
@@ -75,7 +76,7 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     @Override
     CompletionStage<RecordCommit.Outcome> log(RecordCommit commit) {
         List<RecordChange> changes = RecordChange.of(commit);
-        changes.forEach(records::checkSpace);
+        records.checkSpace(new EntryChanges(List.of(), changes));
         if (!commit.conditions().stream().allMatch(this::holds)) {
             return commit(other -> {}).thenApply(caughtUp -> RecordCommit.Outcome.REJECTED);
         }
@@ -132,7 +133,10 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     }
 
     private void apply(List<RecordChange> changes) {
-        records.apply(new WriteBatch(), changes, batch -> store().write(batch, Datastore.Durability.LATER));
+        records.apply(
+                new WriteBatch(Purpose.MAKING_ROOM),
+                changes,
+                batch -> store().write(batch, Datastore.Durability.LATER));
     }
 
     @Override

@@ -34,13 +34,11 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.DataFolder;
 import org.pinion.consensus.raft.log.PinCommand;
-import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.membership.BootstrapJoin;
 import org.pinion.consensus.raft.membership.JoinDecision;
 import org.pinion.consensus.raft.storage.PinRemovals;
@@ -48,7 +46,6 @@ import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
-import org.pinion.consensus.raft.writes.ConditionalRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -308,38 +305,29 @@ public final class RaftConsensus extends StoredRecords
 
     @Override
     protected CompletionStage<RecordCommit.Outcome> submit(RecordCommit commit) {
-        List<RecordChange> changes = RecordChange.of(commit);
-        if (commit.conditions().isEmpty()) {
-            return withNode(running -> running.write(new RecordCommand(changes)))
-                    .thenApply(done -> RecordCommit.Outcome.STORED_AT_MAJORITY);
-        }
-        if (changes.size() > 1 || commit.conditions().size() > 1) {
-            throw new ClusterException(ErrorCode.NOT_SUPPORTED, "the leader checks only one condition for one record");
-        }
-        RecordCommit.Condition condition = commit.conditions().get(0);
-        return withNode(running ->
-                        running.write(new ConditionalRecord(changes.get(0), condition.prefix(), condition.firstKey())))
-                .thenApply(added -> added ? RecordCommit.Outcome.STORED_AT_MAJORITY : RecordCommit.Outcome.REJECTED);
+        return withNode(running -> running.write(commit));
     }
 
     @Override
     public CompletionStage<RecordReader> barrier() {
-        return catchUp().thenApply(done -> RecordReader.of(this));
+        return withNode(running -> running.reads().barrier(RecordReader.of(this)));
     }
 
     @Override
     public boolean carriesPins() {
-        return false;
+        RaftNode running = node;
+        return running != null && running.carriesPins();
     }
 
     @Override
     public boolean isBehind() {
-        return !isCaughtUp();
+        RaftNode running = node;
+        return running == null || !isCaughtUp() || running.reads().isBehind();
     }
 
     @Override
     public CompletionStage<Void> catchUp() {
-        return withNode(RaftNode::catchUp);
+        return withNode(running -> running.reads().catchUp());
     }
 
     /** Every record that this peer has is committed. */

@@ -31,17 +31,16 @@ import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.raft.engine.LeaderForwarder;
 import org.pinion.consensus.raft.engine.RatisEngine;
-import org.pinion.consensus.raft.engine.ReadBarrier;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.DataFolder;
 import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
-import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.membership.MemberManager;
 import org.pinion.consensus.raft.membership.RaftReadiness;
-import org.pinion.consensus.raft.membership.RecordGate;
+import org.pinion.consensus.raft.membership.RecordGates;
 import org.pinion.consensus.raft.membership.VoteGate;
+import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
 import org.pinion.consensus.raft.statemachine.PinStateMachine;
 import org.pinion.consensus.raft.storage.PinStorage;
@@ -49,8 +48,7 @@ import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.support.RaftSettings;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
-import org.pinion.consensus.raft.writes.ConditionalRecord;
-import org.pinion.consensus.raft.writes.ConditionalResponse;
+import org.pinion.consensus.raft.writes.CommitSender;
 import org.pinion.consensus.raft.writes.ConditionalSender;
 import org.pinion.consensus.raft.writes.GroupCommit;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
@@ -65,6 +63,7 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.observations.Figure;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,11 +90,9 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final GroupCommit conditionalWrites;
     private final ConditionalSender conditionalSender;
     private final RaftRequestHandler requests;
-    private final LeaderRecordWrites leaderRecords;
-    private final ReadBarrier barrier;
-    private final Duration networkTimeout;
-    private final RecordStorage records;
-    private final RecordGate recordGate;
+    private final CommitSender commits;
+    private final RecordReads reads;
+    private final RecordGates gates;
     private final VoteGate votes;
     private final MemberManager members;
     private final RaftReadiness readiness;
@@ -133,6 +130,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         lane = context.executors().lane("consensus.raft", MAX_TASKS);
         answers = Answers.atOnce(context.executors(), "consensus.raft.answers");
         Libp2pRaftRpc rpc;
+        RecordStorage records;
         try {
             TreeSet<PeerId> founders = new TreeSet<>(settings.initPeerset());
             founders.add(self);
@@ -140,7 +138,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                     ? folder.join(storage)
                     : folder.open(storage, List.copyOf(founders), this, context.recordFeed());
             records = new RecordStorage(storage, context.recordFeed());
-            recordGate = new RecordGate(self, transport, storage, records, executors);
+            gates = RecordGates.of(self, transport, storage, records, executors);
             votes = new VoteGate(self, transport, storage, lane, context.founder());
             rpc = new Libp2pRaftRpc(transport, settings.networkTimeout(), votes::isAbstaining);
             machine = new PinStateMachine(storage, records, start.founders().size(), this);
@@ -157,12 +155,15 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         LeaderPinWrites leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
         conditionalSender = new ConditionalSender(self, this, leaderWrites, transport, forwarder, storage, lane);
         conditionalWrites = new GroupCommit(lane, conditionalSender, settings, answers, context.executors()::nanoTime);
-        members = new MemberManager(self, engine, transport, forwarder, recordGate, settings, context.executors());
+        members = new MemberManager(self, engine, transport, forwarder, gates, settings, context.executors());
         readiness = new RaftReadiness(engine, members, votes, lane, settings);
-        networkTimeout = settings.networkTimeout();
-        leaderRecords = new LeaderRecordWrites(engine, storage.store(), recordGate, networkTimeout);
-        barrier = new ReadBarrier(self, engine, transport);
-        requests = new RaftRequestHandler(engine, rpc, leaderWrites, leaderRecords, members, recordGate, votes);
+        Duration timeout = settings.networkTimeout();
+        LeaderRecordWrites leaderRecords =
+                new LeaderRecordWrites(engine, storage.store(), leaderWrites, gates, timeout);
+        reads = new RecordReads(self, engine, machine, transport, storage.store());
+        commits = new CommitSender(
+                self, engine, transport, forwarder, recordWrites, leaderRecords, storage, records, reads, timeout);
+        requests = new RaftRequestHandler(engine, rpc, leaderWrites, leaderRecords, members, gates, votes, reads);
         transport.serve(requests::handle);
         votes.watch(engine);
         readiness.check();
@@ -231,56 +232,33 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         return conditionalWrites.submit(change, permit).thenCompose(done -> change.accepted());
     }
 
-    /** Submits a change of a record. */
-    CompletionStage<Void> write(RecordCommand change) {
-        CompletableFuture<RecordCommand> onLane = new CompletableFuture<>();
-        CompletionStage<Void> written = onLane.thenCompose(command -> {
-            command.changes().forEach(records::checkSpace);
-            return recordWrites.submit(command);
-        });
-        return lane.executeAlways(() -> onLane.complete(change))
+    /** Submits a commit of records. */
+    CompletionStage<RecordCommit.Outcome> write(RecordCommit commit) {
+        CompletableFuture<RecordCommit> onLane = new CompletableFuture<>();
+        CompletionStage<RecordCommit.Outcome> written = onLane.thenCompose(commits::send);
+        return lane.executeAlways(() -> onLane.complete(commit))
                 ? written
                 : CompletableFuture.failedFuture(notRunning());
     }
 
-    /** Submits a record with a condition, once, and completes with its outcome when this peer has applied the entries up to it. */
-    CompletionStage<Boolean> write(ConditionalRecord write) {
-        CompletableFuture<Void> onLane = new CompletableFuture<>();
-        CompletionStage<Boolean> written = onLane.thenCompose(turn -> {
-                    records.checkSpace(write.change());
-                    return commit(write);
-                })
-                .thenCompose(response -> engine.applied(response.index(), networkTimeout)
-                        .thenApply(done -> response.accepted().get(0)));
-        return lane.executeAlways(() -> onLane.complete(null)) ? written : CompletableFuture.failedFuture(notRunning());
+    RecordReads reads() {
+        return reads;
     }
 
-    private CompletionStage<ConditionalResponse> commit(ConditionalRecord write) {
-        PeerId leader = leader();
-        if (leader == null) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, "there is no leader, which takes a majority of the members; try again");
-        }
-        return leader.equals(self)
-                ? leaderRecords.commit(write)
-                : forwarder
-                        .forward(leader, RequestType.CONDITIONAL_RECORD, write.encode(), networkTimeout)
-                        .thenApply(ConditionalResponse::decode);
-    }
-
-    CompletionStage<Void> catchUp() {
-        return barrier.pass();
+    /** Whether all members can apply a commit with pins. */
+    boolean carriesPins() {
+        return gates.pinsInCommits().obstacle(engine.members()).isEmpty();
     }
 
     /** Returns why records cannot be written, if there is a reason. */
     Optional<String> recordsUnavailable() {
-        return recordGate.obstacle(engine.members());
+        return gates.records().obstacle(engine.members());
     }
 
     /** Returns the current health problems. */
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>(members.problems(votes.isAbstaining()));
-        problems.addAll(recordGate.problems(engine.members()));
+        problems.addAll(gates.records().problems(engine.members()));
         return problems;
     }
 
@@ -306,13 +284,13 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     }
 
     @Override
-    public boolean isAppliedEarly(LogCommand change) {
-        try {
-            return change instanceof RecordCommand command
-                    && command.changes().stream().allMatch(records::isAppliedEarly);
-        } catch (ClusterException unreadable) {
-            return false;
-        }
+    public CompletableFuture<Void> shown(long index, Duration timeout) {
+        return engine.shown(index, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Void> readable(long index, Duration timeout) {
+        return reads.readable(index);
     }
 
     /** Returns the membership manager. */

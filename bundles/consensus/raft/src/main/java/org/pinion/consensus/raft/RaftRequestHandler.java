@@ -19,18 +19,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.ConditionalCommand;
+import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.membership.MemberManager;
-import org.pinion.consensus.raft.membership.RecordGate;
+import org.pinion.consensus.raft.membership.RecordGates;
 import org.pinion.consensus.raft.membership.VoteGate;
+import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
 import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.consensus.raft.transport.RequestType;
-import org.pinion.consensus.raft.writes.ConditionalRecord;
 import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
 import org.pinion.consensus.raft.writes.LeaderRecordWrites;
+import org.pinion.consensus.raft.writes.LegacyConditionalRecord;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Serves the requests of other peers to one {@link RaftNode}. Thread-safe; methods block on the disk. */
@@ -40,8 +42,9 @@ final class RaftRequestHandler {
     private final LeaderPinWrites leaderWrites;
     private final LeaderRecordWrites recordWrites;
     private final MemberManager members;
-    private final RecordGate recordGate;
+    private final RecordGates gates;
     private final VoteGate votes;
+    private final RecordReads reads;
 
     RaftRequestHandler(
             RatisEngine engine,
@@ -49,14 +52,16 @@ final class RaftRequestHandler {
             LeaderPinWrites leaderWrites,
             LeaderRecordWrites recordWrites,
             MemberManager members,
-            RecordGate recordGate,
-            VoteGate votes) {
+            RecordGates gates,
+            VoteGate votes,
+            RecordReads reads) {
+        this.reads = reads;
         this.engine = engine;
         this.rpc = rpc;
         this.leaderWrites = leaderWrites;
         this.recordWrites = recordWrites;
         this.members = members;
-        this.recordGate = recordGate;
+        this.gates = gates;
         this.votes = votes;
     }
 
@@ -79,7 +84,13 @@ final class RaftRequestHandler {
                 yield respond(sender, leaderWrites.commit(RequestId.read(request), ConditionalCommand.decode(request)));
             }
             case CONDITIONAL_RECORD ->
-                respond(sender, recordWrites.commit(ConditionalRecord.decode(ByteBuffer.wrap(content))));
+                respond(
+                        sender,
+                        recordWrites.commit(LegacyConditionalRecord.decode(ByteBuffer.wrap(content))
+                                .toCommit()));
+            case CONDITIONAL_COMMIT ->
+                respond(sender, recordWrites.commit(ConditionalCommit.decode(ByteBuffer.wrap(content))));
+            case READ_RECORDS -> CompletableFuture.completedFuture(reads.serve(content));
             case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case STATUS -> {
@@ -90,7 +101,7 @@ final class RaftRequestHandler {
                 yield CompletableFuture.completedFuture(status.encode());
             }
             case VOTE -> {
-                recordGate.checkCandidate(sender);
+                gates.checkCandidate(sender);
                 votes.requireVoter();
                 yield engine.handle(sender, type, content);
             }

@@ -77,6 +77,17 @@ final class TestCluster implements AutoCloseable {
         return launch(name, false, List.of());
     }
 
+    /** A new peer that waits to be added. The caller closes it. */
+    TestPeer startWithoutAdding(String name) {
+        return new TestPeer(
+                key(name),
+                running(),
+                folder.resolve(name),
+                List.of(running().get(0).id()),
+                settings,
+                List.of());
+    }
+
     private TestPeer start(String name, boolean joins, List<PinsetListener> listeners) {
         TestPeer peer = launch(name, joins, listeners);
         join(peer.consensus().ready().toCompletableFuture());

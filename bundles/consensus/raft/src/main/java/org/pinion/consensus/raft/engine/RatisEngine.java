@@ -223,7 +223,7 @@ public final class RatisEngine implements AutoCloseable {
     }
 
     /** Returns this peer's commit index. */
-    long commitIndex() {
+    public long commitIndex() {
         return division.getRaftLog().getLastCommittedIndex();
     }
 
@@ -381,8 +381,16 @@ public final class RatisEngine implements AutoCloseable {
 
     /** As {@link #applied(long)}, but fails with {@code UNAVAILABLE} after the timeout. */
     public CompletableFuture<Void> applied(long index, Duration timeout) {
-        return applied(index)
-                .copy()
+        return within(applied(index), timeout);
+    }
+
+    /** As {@link #applied(long, Duration)}, but a withdrawal that is applied ahead of its turn counts too. */
+    public CompletableFuture<Void> shown(long index, Duration timeout) {
+        return within(machine.shown(index), timeout);
+    }
+
+    private static CompletableFuture<Void> within(CompletableFuture<Void> applied, Duration timeout) {
+        return applied.copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     throw failure instanceof TimeoutException

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.pinion.consensus.common.Majority;
 import org.pinion.consensus.common.SharedRounds;
 import org.pinion.consensus.raft.support.MemberStatus;
@@ -42,6 +43,7 @@ public final class ReadBarrier {
     private final RatisEngine engine;
     private final RaftTransport transport;
     private final SharedRounds rounds = new SharedRounds(this::run);
+    private final AtomicLong confirmed = new AtomicLong(-1);
 
     /** The followers that owe a response to an earlier round. Further requests would pile up, because the rounds end without them. */
     private final Set<PeerId> unanswered = ConcurrentHashMap.newKeySet();
@@ -52,9 +54,9 @@ public final class ReadBarrier {
         this.transport = transport;
     }
 
-    /** Completes when this peer has applied every entry that was committed before the call. */
-    public CompletionStage<Void> pass() {
-        return rounds.join();
+    /** Completes with a committed index that covers every entry that was committed before the call. */
+    public CompletionStage<Long> readIndex() {
+        return rounds.join().thenApply(done -> confirmed.get());
     }
 
     private CompletionStage<Void> run() {
@@ -77,8 +79,8 @@ public final class ReadBarrier {
                             : statusOfFollower(member).thenAcceptBoth(leading, ReadBarrier::requireNoLaterTerm)));
         }
         return Majority.of(confirmations)
-                .thenCompose(confirmed -> leading)
-                .thenCompose(status -> engine.applied(status.committed(), TIMEOUT));
+                .thenCompose(majority -> leading)
+                .thenAccept(status -> confirmed.accumulateAndGet(status.committed(), Math::max));
     }
 
     private static void requireNoLaterTerm(MemberStatus member, MemberStatus leader) {

@@ -106,10 +106,13 @@ public record ConditionalCommand(PinCommand change, byte[] expected, Completable
         }
         List<ConditionalCommand> group = new ArrayList<>();
         while (request.hasRemaining()) {
-            group.add(new ConditionalCommand(
-                    PinCommand.readChange(request), PinCommand.read(request), new CompletableFuture<>()));
+            group.add(read(request));
         }
         return group;
+    }
+
+    static ConditionalCommand read(ByteBuffer in) {
+        return new ConditionalCommand(PinCommand.readChange(in), PinCommand.read(in), new CompletableFuture<>());
     }
 
     @Override

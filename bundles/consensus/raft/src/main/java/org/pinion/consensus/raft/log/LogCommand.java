@@ -27,6 +27,16 @@ public sealed interface LogCommand permits PinCommand, RecordCommand, Conditiona
     /** Returns an upper bound of the encoded size. */
     int bytes();
 
+    /** Whether its writer waits until this peer has applied it, rather than only until the readers of barriers show it. */
+    default boolean local() {
+        return true;
+    }
+
+    /** Whether a full peer applies it ahead of its turn. It then shares an entry only with other such changes. */
+    default boolean urgent() {
+        return false;
+    }
+
     void writeTo(ByteArrayOutputStream out);
 
     /** Encodes an entry from at least one change; all must be of one kind. */

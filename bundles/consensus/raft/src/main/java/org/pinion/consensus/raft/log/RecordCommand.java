@@ -19,15 +19,17 @@ import java.util.List;
 import org.pinion.consensus.common.RecordChange;
 
 /**
- * The changes of one commit. Earlier releases cannot apply its entries, so they never share an entry with pins.
+ * The changes of one commit. An entry can hold several commits, and does not mark their boundaries.
  *
  * <pre>
  * entry: | version 2 | {@link RecordChange} | ...
  * </pre>
  *
  * @param changes the changes; the log orders them, so their clocks are unused
+ * @param local see {@link LogCommand#local}; it is not in the entry
+ * @param urgent see {@link LogCommand#urgent}; it is not in the entry
  */
-public record RecordCommand(List<RecordChange> changes) implements LogCommand {
+public record RecordCommand(List<RecordChange> changes, boolean local, boolean urgent) implements LogCommand {
     private static final int VERSION = 2;
 
     /** Whether an entry holds changes of records. */

@@ -70,7 +70,7 @@ public final class MemberManager {
 
     private final Executors executors;
     private final RaftHealth health;
-    private final RecordGate records;
+    private final RecordGates records;
     private volatile @Nullable List<PeerId> membersWithoutUs;
     /** The index of the newest configuration that included this peer, or -1. */
     private long memberSince = -1;
@@ -82,7 +82,7 @@ public final class MemberManager {
             RatisEngine engine,
             RaftTransport transport,
             LeaderForwarder redirects,
-            RecordGate records,
+            RecordGates records,
             RaftSettings settings,
             Executors executors) {
         this.records = records;

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.raft.storage.LogFeature;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.consensus.raft.transport.RaftTransport;
@@ -43,53 +44,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps cluster records out of the log while a member runs a release that cannot apply them, and keeps such peers from joining
- * or leading once records are in use. Thread-safe.
+ * Keeps the entries of one {@link LogFeature} out of the log while a member runs a release that cannot apply them, and keeps such peers from joining
+ * or leading once the feature is in use. Thread-safe.
  */
 public final class RecordGate {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final String PROBLEM = "records-unavailable";
-    private static final String CAPABLE_ROW = "records-capable";
     private static final Duration PROBLEM_PATIENCE = Duration.ofMinutes(1);
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(3);
 
+    private final LogFeature feature;
     private final PeerId self;
     private final RaftTransport transport;
     private final PinStorage storage;
     private final RecordStorage records;
     private final LastingProblem problem;
 
-    /** What each member last showed. Support is stored, so that a member that has died does not block the first record. */
+    /** What each member last showed. Support is stored, so that a member that has died does not block the first entry. */
     private final Map<PeerId, Boolean> lastSeen = new ConcurrentHashMap<>();
 
     /** Peers without support that this leader is adding. */
     private final Set<PeerId> joining = new HashSet<>();
 
-    /** This leader has let an entry with records pass, which may not be applied yet. */
-    private boolean admittedRecords;
+    /** This leader has let such an entry pass, which may not be applied yet. */
+    private boolean admittedEntry;
 
     /** The stored row. Only {@link #observe} uses it. */
     private String stored;
 
-    public RecordGate(
-            PeerId self, RaftTransport transport, PinStorage storage, RecordStorage records, Executors executors) {
+    RecordGate(
+            LogFeature feature,
+            PeerId self,
+            RaftTransport transport,
+            PinStorage storage,
+            RecordStorage records,
+            Executors executors) {
+        this.feature = feature;
         this.self = self;
         this.transport = transport;
         this.storage = storage;
         this.records = records;
         problem = new LastingProblem(PROBLEM, PROBLEM_PATIENCE, executors);
-        byte[] row = storage.row(CAPABLE_ROW);
+        byte[] row = storage.row(capableRow());
         stored = row == null ? "" : new String(row, StandardCharsets.US_ASCII);
         stored.lines().forEach(id -> lastSeen.put(PeerId.parse(id), true));
     }
 
-    private @Nullable Boolean supports(PeerId peer) {
-        return peer.equals(self)
-                ? Boolean.TRUE
-                : transport.supportsRecords(peer).orElse(lastSeen.get(peer));
+    private String capableRow() {
+        return feature.row() + "-capable";
     }
 
-    /** Notes which members support records, and dials those never seen. Called periodically, by one thread. */
+    private Optional<Boolean> advertises(PeerId peer) {
+        return switch (feature) {
+            case RECORDS -> transport.supportsRecords(peer);
+            case PINS_IN_COMMITS -> transport.supportsCommits(peer);
+        };
+    }
+
+    private @Nullable Boolean supports(PeerId peer) {
+        return peer.equals(self) ? Boolean.TRUE : advertises(peer).orElse(lastSeen.get(peer));
+    }
+
+    /** Notes which members have the feature, and dials those never seen. Called periodically, by one thread. */
     void observe(List<PeerId> members) {
         lastSeen.keySet().retainAll(members);
         for (PeerId member : members) {
@@ -106,25 +122,25 @@ public final class RecordGate {
                 .collect(Collectors.joining("\n"));
         if (!capable.equals(stored)) {
             WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-            PinStorage.row(batch, CAPABLE_ROW, capable.getBytes(StandardCharsets.US_ASCII));
+            PinStorage.row(batch, capableRow(), capable.getBytes(StandardCharsets.US_ASCII));
             try {
                 storage.store().write(batch, Durability.LATER);
                 stored = capable;
             } catch (ClusterException e) {
-                LOG.debug("could not store which members support records: {}", e.getMessage());
+                LOG.debug("could not store which members support {}: {}", feature.subject(), e.getMessage());
             }
         }
     }
 
-    /** Why records cannot be written with these members; empty if they can. */
+    /** Why such entries cannot be written with these members; empty if they can. */
     public Optional<String> obstacle(List<PeerId> members) {
         List<PeerId> unknown =
                 members.stream().filter(one -> supports(one) == null).toList();
-        if (unknown.isEmpty() || records.isInUse()) {
+        if (unknown.isEmpty() || records.isInUse(feature)) {
             return outdated(members);
         }
         return outdated(members)
-                .or(() -> Optional.of("cluster records cannot be written until the raft members " + unknown
+                .or(() -> Optional.of(feature.subject() + " cannot be written until the raft members " + unknown
                         + " have shown that they support them; start these peers, or remove them"));
     }
 
@@ -134,7 +150,7 @@ public final class RecordGate {
                 .toList();
         return outdated.isEmpty()
                 ? Optional.empty()
-                : Optional.of("cluster records cannot be written while the raft members " + outdated
+                : Optional.of(feature.subject() + " cannot be written while the raft members " + outdated
                         + " run a release without them; upgrade these peers, or remove them");
     }
 
@@ -143,18 +159,18 @@ public final class RecordGate {
         return problem.look(outdated(members).orElse(null));
     }
 
-    /** Throws unless this leader may append an entry with records. */
-    public synchronized void admitRecords(Supplier<List<PeerId>> members) {
+    /** Throws unless this leader may append such an entry. */
+    public synchronized void admitEntry(Supplier<List<PeerId>> members) {
         Optional<String> reason = obstacle(members.get()).or(() -> outdated(joining));
         if (reason.isPresent()) {
             throw new ClusterException(ErrorCode.NOT_SUPPORTED, reason.get());
         }
-        admittedRecords = true;
+        admittedEntry = true;
     }
 
     /** Runs {@code add} if this leader may add a peer, which has just responded; throws otherwise. */
     CompletableFuture<Void> admitMember(PeerId peer, Supplier<CompletableFuture<Void>> add) {
-        Optional<Boolean> support = transport.supportsRecords(peer);
+        Optional<Boolean> support = advertises(peer);
         if (support.orElse(false)) {
             return add.get();
         }
@@ -162,26 +178,29 @@ public final class RecordGate {
             if (support.isEmpty()) {
                 throw new ClusterException(ErrorCode.UNAVAILABLE, peer + " has not identified itself yet");
             }
-            if (admittedRecords || records.isInUse()) {
+            if (admittedEntry || records.isInUse(feature)) {
                 throw new ClusterException(ErrorCode.BAD_REQUEST, tooOld(peer));
             }
             joining.add(peer);
         }
-        return add.get().whenComplete((added, failure) -> {
-            synchronized (this) {
-                joining.remove(peer);
-            }
-        });
+        return CompletableFuture.completedFuture(peer)
+                .thenCompose(admitted -> add.get())
+                .whenComplete((added, failure) -> {
+                    synchronized (this) {
+                        joining.remove(peer);
+                    }
+                });
     }
 
-    /** Throws for a candidate that would send snapshots without the records if it were elected. */
-    public void checkCandidate(PeerId candidate) {
-        if (records.isInUse() && Boolean.FALSE.equals(supports(candidate))) {
+    /** Throws for a candidate that could not apply the log, or would send incomplete snapshots, if it were elected. */
+    void checkCandidate(PeerId candidate) {
+        if (records.isInUse(feature) && Boolean.FALSE.equals(supports(candidate))) {
             throw new ClusterException(ErrorCode.NOT_SUPPORTED, tooOld(candidate));
         }
     }
 
-    private static String tooOld(PeerId peer) {
-        return "this cluster uses cluster records, which the release on " + peer + " cannot read; upgrade that peer";
+    private String tooOld(PeerId peer) {
+        return "this cluster uses " + feature.subject() + ", which the release on " + peer
+                + " cannot read; upgrade that peer";
     }
 }

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.PinsetFile;
 import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.raft.storage.LogFeature;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
@@ -59,6 +60,9 @@ public final class SnapshotFile {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int MAX_BATCH = 2000;
 
+    /** Follows the records if the log has had {@link LogFeature#PINS_IN_COMMITS}, so that the receiver keeps earlier releases out too. */
+    private static final int PINS_IN_COMMITS = 4;
+
     private SnapshotFile() {}
 
     /** Receives changes that have been applied to the pin set. */
@@ -73,7 +77,10 @@ public final class SnapshotFile {
         Files.createDirectories(file.getParent());
         try (OutputStream out =
                 new BufferedOutputStream(new DigestOutputStream(Files.newOutputStream(file), md5), BUFFER_BYTES)) {
-            PinsetFile.write(storage.store(), storage.codec(), records.isInUse(), out);
+            PinsetFile.write(storage.store(), storage.codec(), records.isInUse(LogFeature.RECORDS), out);
+            if (records.isInUse(LogFeature.PINS_IN_COMMITS)) {
+                out.write(PINS_IN_COMMITS);
+            }
         }
         return new FileInfo(file.toAbsolutePath(), MD5Hash.newInstance(md5.digest()));
     }
@@ -98,7 +105,8 @@ public final class SnapshotFile {
             if (hasRecords) {
                 checkRecords(in, file, eachRecord);
             }
-            if (in.read() >= 0) {
+            int trailer = in.read();
+            if ((hasRecords && trailer == PINS_IN_COMMITS ? in.read() : trailer) >= 0) {
                 throw new IOException(file + " is damaged: it has data after its end marker");
             }
         } catch (EOFException | IllegalArgumentException e) {
@@ -187,6 +195,9 @@ public final class SnapshotFile {
             Consumer<WriteBatch> write = batch -> storage.store().write(batch, Durability.LATER);
             if (hasRecords) {
                 records.install(records(in), write);
+                if (in.read() == PINS_IN_COMMITS) {
+                    records.markInUse(batches.batch, LogFeature.PINS_IN_COMMITS);
+                }
             } else if (removals.hold() == UnpinHolds.Hold.KEPT) {
                 // Only a foreign state is cleared. A leader that was rolled back omits the records of this one.
                 records.clear(write);

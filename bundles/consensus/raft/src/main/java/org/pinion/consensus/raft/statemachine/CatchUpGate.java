@@ -49,7 +49,7 @@ final class CatchUpGate {
 
     /**
      * Ends deferring and releases a page of the deferred unpins; returns whether it has to be called again. It does not wait for
-     * the lock, which the engine holds for as long as the disk is full.
+     * the lock, which the engine holds for as long as it installs a snapshot.
      */
     boolean release(SnapshotFile.Listener listener) {
         if (!lock.tryLock()) {

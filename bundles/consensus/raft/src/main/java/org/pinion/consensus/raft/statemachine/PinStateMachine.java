@@ -18,13 +18,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.Message;
@@ -33,6 +33,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -40,10 +41,9 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
-import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.raft.log.EntryChanges;
 import org.pinion.consensus.raft.log.LogDirectorySync;
 import org.pinion.consensus.raft.log.PinCommand;
-import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.snapshot.LazySnapshot;
 import org.pinion.consensus.raft.snapshot.SnapshotFile;
@@ -52,7 +52,6 @@ import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Purpose;
@@ -69,14 +68,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class PinStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
-    private static final long RETRY_MILLIS = 1000;
+    private static final long LOOKAHEAD_MILLIS = 20;
+    private static final int LOOKAHEADS_PER_RETRY = 50;
 
     private final PinStorage storage;
     private final RecordStorage records;
     private final WithdrawalLookahead lookahead;
     private final int founders;
     private final Observer observer;
-    private final AppliedIndex applied = new AppliedIndex();
+    private final ApplyProgress progress = new ApplyProgress();
+    private final EntryApplier applier;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final CatchUpGate gate;
     private @Nullable Path folder;
@@ -86,6 +87,8 @@ public final class PinStateMachine extends BaseStateMachine {
     private @Nullable LazySnapshot onDemand;
     /** An entry could not be written before shutdown. It and all later entries are replayed at the next start. */
     private boolean givenUp;
+
+    private volatile boolean blocked;
 
     /** Receives the state machine's events. Implementations must not block. */
     public interface Observer extends SnapshotFile.Listener {
@@ -114,7 +117,8 @@ public final class PinStateMachine extends BaseStateMachine {
         this.records = records;
         this.storage = storage;
         this.founders = founders;
-        lookahead = new WithdrawalLookahead(records);
+        lookahead = new WithdrawalLookahead(records, progress);
+        applier = new EntryApplier(storage, records, observer);
         this.observer = observer;
         gate = new CatchUpGate(storage);
     }
@@ -126,7 +130,22 @@ public final class PinStateMachine extends BaseStateMachine {
 
     /** Completes when the entry has been applied to this peer's pin set. Thread-safe. */
     public CompletableFuture<Void> applied(long index) {
-        return applied.reached(index);
+        return progress.applied(index);
+    }
+
+    /** Completes when the entry has been applied, perhaps as a withdrawal ahead of its turn. Thread-safe. */
+    public CompletableFuture<Void> shown(long index) {
+        return progress.shown(index);
+    }
+
+    /** Completes when the entry has been applied, or is known to wait behind one that cannot be written. Thread-safe. */
+    public CompletableFuture<Void> examined(long index) {
+        return progress.examined(index);
+    }
+
+    /** Whether the datastore refuses the next entry, as it does on a full disk. Thread-safe. */
+    public boolean isBlocked() {
+        return blocked;
     }
 
     @Override
@@ -213,7 +232,7 @@ public final class PinStateMachine extends BaseStateMachine {
         }
         snapshot = last;
         setLastAppliedTermIndex(last == null ? TermIndex.INITIAL_VALUE : last);
-        applied.advance(getLastAppliedTermIndex().getIndex());
+        progress.advance(getLastAppliedTermIndex().getIndex());
     }
 
     /**
@@ -239,38 +258,16 @@ public final class PinStateMachine extends BaseStateMachine {
     }
 
     private void applyCommand(StateMachineLogEntryProto entry, TermIndex last) {
-        ByteBuffer data = entry.getLogData().asReadOnlyByteBuffer();
-        if (RecordCommand.isEntry(data)) {
-            WriteBatch batch = new WriteBatch();
-            PinStorage.applied(batch, last);
-            records.apply(batch, RecordCommand.decode(data), this::writeRecords);
-        } else {
-            List<PinCommand> changes = PinCommand.decode(data);
-            applyPins(changes, last);
-            observer.entryApplied(requestId(entry), last.getIndex(), changes);
+        EntryChanges changes = EntryChanges.decode(entry.getLogData().asReadOnlyByteBuffer());
+        writeRetrying(removals -> applier.apply(lookahead.inTurn(changes, last.getIndex()), last, removals));
+        if (changes.records().isEmpty()) {
+            observer.entryApplied(requestId(entry), last.getIndex(), changes.pins());
         }
     }
 
     private static RequestId requestId(StateMachineLogEntryProto entry) {
         ByteBuffer client = entry.getClientId().asReadOnlyByteBuffer();
         return new RequestId(new UUID(client.getLong(), client.getLong()), entry.getCallId());
-    }
-
-    private void writeRecords(WriteBatch batch) {
-        write(batch, List.of());
-    }
-
-    private void applyPins(List<PinCommand> changes, TermIndex last) {
-        PinRemovals removals = gate.enter();
-        try {
-            for (int from = 0; from < changes.size(); ) {
-                int to = PinCommand.endOfDistinct(changes, from);
-                apply(changes.subList(from, to), last, to == changes.size(), removals);
-                from = to;
-            }
-        } finally {
-            gate.leave();
-        }
     }
 
     @Override
@@ -283,14 +280,17 @@ public final class PinStateMachine extends BaseStateMachine {
             return;
         }
         try {
-            startFromNothing(last);
+            if (last.getIndex() == 0) {
+                // A peer that replays the log from its first entry must start with an empty state.
+                writeRetrying(removals -> applier.clear());
+            }
             command.run();
         } catch (ClusterException e) {
             giveUpIfStopping(e);
             return;
         }
         updateLastAppliedTermIndex(last);
-        applied.advance(last.getIndex());
+        progress.advance(last.getIndex());
     }
 
     /**
@@ -303,75 +303,68 @@ public final class PinStateMachine extends BaseStateMachine {
         } catch (ClusterException closed) {
             LOG.debug("the staged changes are gone with the datastore: {}", closed.getMessage());
         }
-        if (failure.code() != ErrorCode.UNAVAILABLE && !isClosing()) {
+        if (failure.code() != ErrorCode.UNAVAILABLE && !isClosing(LOOKAHEADS_PER_RETRY * LOOKAHEAD_MILLIS)) {
             throw failure;
         }
         givenUp = true;
     }
 
-    /** A peer that replays the log from its first entry must start with an empty state. */
-    private void startFromNothing(TermIndex first) {
-        if (first.getIndex() == 0) {
-            records.clear(this::writeRecords);
-        }
-        if (first.getIndex() == 0 && storage.pins().size() > 0) {
-            gate.enter();
+    /** Retries a write until shutdown while the disk rejects it; of later entries only withdrawals are applied meanwhile. */
+    private void writeRetrying(Consumer<PinRemovals> write) {
+        for (int attempt = 1; ; attempt++) {
+            PinRemovals removals = gate.enter();
+            ClusterException failure;
             try {
-                PinRemovals.keepingContent(storage).removeAll(this::write);
+                write.accept(removals);
+                blocked = false;
+                return;
+            } catch (ClusterException e) {
+                failure = e;
             } finally {
                 gate.leave();
             }
-        }
-    }
-
-    private void apply(List<PinCommand> changes, TermIndex entry, boolean ends, PinRemovals removals) {
-        boolean room = changes.stream().allMatch(change -> change.value() == null);
-        WriteBatch batch = new WriteBatch(room ? Purpose.MAKING_ROOM : Purpose.RECORDS);
-        List<PinChange> done = new ArrayList<>(changes.size());
-        for (PinCommand change : changes) {
-            byte[] value = change.value();
-            if (value != null) {
-                Pin pin = storage.codec().decode(value);
-                storage.writer().put(batch, pin, value);
-                done.add(new PinChange(pin, true));
-            } else {
-                storage.pins()
-                        .get(change.cid())
-                        .ifPresentOrElse(
-                                old -> removals.stage(batch, old, done),
-                                () -> storage.writer().remove(batch, change.cid()));
+            if (attempt % 60 == 1) {
+                LOG.error("a committed entry cannot be written, retrying: {}", failure.getMessage());
             }
-        }
-        if (ends) {
-            PinStorage.applied(batch, entry);
-        }
-        write(batch, done);
-    }
-
-    /** Writes a batch, retrying until shutdown while the disk rejects it; of later entries only withdrawals are applied. */
-    private void write(WriteBatch batch, List<PinChange> changes) {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                storage.store().write(batch, Durability.LATER);
-                storage.writer().written();
-                observer.changed(changes);
-                return;
-            } catch (ClusterException e) {
-                if (attempt % 60 == 1) {
-                    LOG.error("a committed entry cannot be written, retrying: {}", e.getMessage());
-                }
-                observer.applyBlocked();
-                lookahead.advance(this);
-                if (isClosing()) {
-                    throw e;
-                }
+            blocked = true;
+            observer.applyBlocked();
+            if (closesDuringLookahead()) {
+                throw failure;
             }
         }
     }
 
-    private boolean isClosing() {
+    /** Applies withdrawals as they are committed, for about a second. Returns true if the engine is closing. */
+    private boolean closesDuringLookahead() {
+        boolean works = true;
+        for (int round = 0; round < LOOKAHEADS_PER_RETRY; round++) {
+            works = works && lookAhead();
+            if (isClosing(LOOKAHEAD_MILLIS)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean lookAhead() {
         try {
-            return closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
+            return lookahead.advance(
+                    index -> log.get(index)
+                            .getStateMachineLogEntry()
+                            .getLogData()
+                            .asReadOnlyByteBuffer(),
+                    getLastAppliedTermIndex().getIndex(),
+                    log.getLastCommittedIndex());
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("the log is not available for the lookahead: {}", e.toString());
+            return false;
+        }
+    }
+
+    private boolean isClosing(long waitMillis) {
+        try {
+            return closing.await(waitMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;
@@ -446,6 +439,6 @@ public final class PinStateMachine extends BaseStateMachine {
     public void close() {
         stopSoon();
         getLifeCycle().checkStateAndClose();
-        applied.close();
+        progress.close();
     }
 }

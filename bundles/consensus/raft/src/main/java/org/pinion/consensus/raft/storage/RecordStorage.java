@@ -13,17 +13,21 @@
  */
 package org.pinion.consensus.raft.storage;
 
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
+import org.pinion.consensus.raft.log.EntryChanges;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.table.TablePolicies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,13 +37,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class RecordStorage {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
-    private static final String IN_USE_ROW = "records";
     private static final String PROBE_ROW = "records-probe";
 
     private final PinStorage storage;
     private final RecordFeed feed;
     private final RecordRows.Choice choice;
-    private volatile boolean inUse;
+    private final Set<LogFeature> inUse = ConcurrentHashMap.newKeySet();
 
     /** Create it after the data folder was opened, which may reset the Raft metadata. */
     public RecordStorage(PinStorage storage, RecordFeed feed) {
@@ -51,12 +54,14 @@ public final class RecordStorage {
         this.choice = choice;
         this.storage = storage;
         this.feed = feed;
-        inUse = storage.row(IN_USE_ROW) != null;
+        Stream.of(LogFeature.values())
+                .filter(feature -> storage.row(feature.row()) != null)
+                .forEach(inUse::add);
     }
 
-    /** Whether the log or a snapshot has had records, so that every member must support them. */
-    public boolean isInUse() {
-        return inUse;
+    /** Whether the log or a snapshot has had such entries, so that every member must support them. */
+    public boolean isInUse(LogFeature feature) {
+        return inUse.contains(feature);
     }
 
     public boolean isEmpty() {
@@ -66,55 +71,52 @@ public final class RecordStorage {
     /** Stages that the stored records, if there are any, belong to the initial state of a new cluster. */
     public void adopt(WriteBatch batch) {
         if (!isEmpty()) {
-            markInUse(batch);
+            markInUse(batch, LogFeature.RECORDS);
         }
     }
 
     /** Removes records that the log does not know. They remain if an earlier release has replaced this peer's state. */
     public void removeLeftovers() {
-        if (!inUse && !isEmpty()) {
+        if (!isInUse(LogFeature.RECORDS) && !isEmpty()) {
             LOG.warn("removing cluster records that do not belong to this raft log");
             clear(batch -> storage.store().write(batch, Durability.SYNC));
         }
     }
 
-    /** Applies the changes of a log entry, together with what the batch already holds. */
+    /** Applies the changes of a log entry, together with what the batch holds. It may use the reserve only if both may. */
     public void apply(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
-        applyRows(
-                batch,
-                changes,
-                staged -> feed.counters().write(storage.store(), staged, changes, () -> write.accept(staged)));
-    }
-
-    private void applyRows(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
         changes.forEach(change -> RecordRows.stage(batch, change));
-        markInUse(batch);
-        write.accept(batch.purpose(policies().purpose(changes)));
+        markInUse(batch, LogFeature.RECORDS);
+        if (batch.purpose() == Purpose.MAKING_ROOM) {
+            batch.purpose(policies().purpose(changes));
+        }
+        feed.counters().write(storage.store(), batch, changes, () -> write.accept(batch));
         feed.changed(changes);
     }
 
-    /** Durably applies the withdrawals of a committed entry before its turn. Applying the entry later gives the same result. */
-    public void applyUrgent(List<RecordChange> changes) {
-        List<RecordChange> urgent = policies().urgent(changes).stream()
-                .filter(change -> !feed.counters().isCounted(storage.store(), change.table()))
+    /** Whether changes may overtake entries that do not fit on the disk: they withdraw access, and all may use the reserve. Thread-safe. */
+    public boolean isUrgent(List<RecordChange> changes) {
+        RecordPolicies policies = policies();
+        // A table's declaration counts as a withdrawal, but that is no reason for the table's first row to overtake.
+        List<RecordChange> rows = changes.stream()
+                .filter(change -> !change.table().equals(TablePolicies.TABLE))
                 .toList();
-        if (!urgent.isEmpty()) {
-            // The journal gets them in their turn: a blocked batch may hold its next sequence numbers.
-            applyRows(new WriteBatch(), urgent, batch -> storage.store().write(batch, Durability.SYNC));
-        }
+        return policies.purpose(changes) == Purpose.MAKING_ROOM
+                && (rows.isEmpty() ? changes : rows).stream().anyMatch(policies::isWithdrawal);
     }
 
-    /** Whether a committed change is one that {@link #applyUrgent} applies, and is stored. Thread-safe. */
-    public boolean isAppliedEarly(RecordChange change) {
-        RecordRows.Stored stored = RecordRows.find(storage.store(), change.name());
-        return stored != null
-                && Arrays.equals(stored.change().value(), change.value())
-                && !policies().urgent(List.of(change)).isEmpty();
+    /** Durably applies an {@linkplain #isUrgent urgent} entry before its turn. Applying it again later gives the same result. */
+    public void applyEarly(List<RecordChange> changes) {
+        apply(
+                new WriteBatch(Purpose.MAKING_ROOM),
+                changes,
+                batch -> storage.store().write(batch, Durability.SYNC));
     }
 
-    /** Throws if the disk is too full for a change of this peer. Once committed, it would block the entries that free space. Thread-safe. */
-    public void checkSpace(RecordChange change) {
-        if (!policies().usesReserve(change)) {
+    /** Throws if the disk is too full for a commit of this peer. Once committed, it would block the entries that free space. Thread-safe. */
+    public void checkSpace(EntryChanges entry) {
+        if (entry.pins().stream().anyMatch(pin -> pin.value() != null)
+                || policies().purpose(entry.records()) != Purpose.MAKING_ROOM) {
             WriteBatch probe = new WriteBatch(Purpose.RECORDS);
             PinStorage.row(probe, PROBE_ROW, new byte[0]);
             storage.store().write(probe, Durability.LATER);
@@ -133,7 +135,7 @@ public final class RecordStorage {
     /** Makes the records equal to those of a snapshot, which are sorted by name. */
     public void install(Cursor<RecordChange> records, Consumer<WriteBatch> write) {
         WriteBatch mark = new WriteBatch(Purpose.RECORDS);
-        markInUse(mark);
+        markInUse(mark, LogFeature.RECORDS);
         write.accept(mark);
         feed.installingSnapshot();
         replace(records, write);
@@ -142,11 +144,11 @@ public final class RecordStorage {
     /** Removes all records, for a state that has never had any. */
     public void clear(Consumer<WriteBatch> write) {
         replace(Cursor.empty(), write);
-        if (inUse) {
+        if (!inUse.isEmpty()) {
             WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-            PinStorage.deleteRow(batch, IN_USE_ROW);
+            inUse.forEach(feature -> PinStorage.deleteRow(batch, feature.row()));
             write.accept(batch);
-            inUse = false;
+            inUse.clear();
         }
     }
 
@@ -157,8 +159,9 @@ public final class RecordStorage {
         });
     }
 
-    private void markInUse(WriteBatch batch) {
-        PinStorage.row(batch, IN_USE_ROW, new byte[0]);
-        inUse = true;
+    /** Stages that the log uses a feature. */
+    public void markInUse(WriteBatch batch, LogFeature feature) {
+        PinStorage.row(batch, feature.row(), new byte[0]);
+        inUse.add(feature);
     }
 }

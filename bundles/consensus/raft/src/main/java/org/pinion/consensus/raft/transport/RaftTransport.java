@@ -47,6 +47,9 @@ public final class RaftTransport implements AutoCloseable {
     /** Only advertised: it says that this peer serves {@link RequestType#IDENTIFIED_WRITE}. */
     private static final String REQUEST_IDS_PROTOCOL = "/pinion/raft-conditions/1.1.0";
 
+    /** Only advertised: it says that this peer serves {@link RequestType#CONDITIONAL_COMMIT} and {@link RequestType#READ_RECORDS}, and applies commits with pins. */
+    private static final String COMMITS_PROTOCOL = "/pinion/raft-records/1.1.0";
+
     private static final int THREADS = 16;
     private static final int MAX_QUEUED = 1024;
 
@@ -68,6 +71,7 @@ public final class RaftTransport implements AutoCloseable {
         handler = knowing;
         // First, and removed last, so that no peer sees this one as an earlier release.
         host.handle(RECORDS_PROTOCOL, Stream::close);
+        host.handle(COMMITS_PROTOCOL, Stream::close);
         host.handle(CONDITIONS_PROTOCOL, Stream::close);
         host.handle(REQUEST_IDS_PROTOCOL, Stream::close);
         host.handle(RaftFrame.PROTOCOL, this::accept);
@@ -76,6 +80,11 @@ public final class RaftTransport implements AutoCloseable {
     /** Whether a peer supports cluster records; empty unless it is connected and runs Raft. */
     public Optional<Boolean> supportsRecords(PeerId peer) {
         return supports(peer, RECORDS_PROTOCOL);
+    }
+
+    /** Whether a peer supports commits with conditions and pins, and serves reads; empty unless it is connected and runs Raft. */
+    public Optional<Boolean> supportsCommits(PeerId peer) {
+        return supports(peer, COMMITS_PROTOCOL);
     }
 
     /** Whether a peer supports conditional writes; empty unless it is connected and runs Raft. */
@@ -158,6 +167,7 @@ public final class RaftTransport implements AutoCloseable {
         protect(List.of());
         host.unhandle(RaftFrame.PROTOCOL);
         host.unhandle(RECORDS_PROTOCOL);
+        host.unhandle(COMMITS_PROTOCOL);
         host.unhandle(CONDITIONS_PROTOCOL);
         host.unhandle(REQUEST_IDS_PROTOCOL);
         // Otherwise peers would keep using these streams and never reach an engine that is started later.

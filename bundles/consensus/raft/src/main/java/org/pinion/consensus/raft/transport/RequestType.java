@@ -37,8 +37,12 @@ public enum RequestType {
     CONDITIONAL_WRITE(9),
     /** A conditional write with a request ID, by which the follower recognizes its entry in the log. */
     IDENTIFIED_WRITE(10),
-    /** A follower forwards a record with its condition. */
-    CONDITIONAL_RECORD(11);
+    /** A follower forwards one record with its condition; only if one of the two peers runs release 0.3.0. */
+    CONDITIONAL_RECORD(11),
+    /** A follower forwards a commit with its conditions and pins. */
+    CONDITIONAL_COMMIT(12),
+    /** A member that is full or behind reads a page of records. */
+    READ_RECORDS(13);
 
     private static final RequestType[] ALL = values();
 

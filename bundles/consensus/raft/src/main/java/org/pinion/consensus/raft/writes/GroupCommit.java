@@ -43,6 +43,9 @@ import org.pinion.spi.exec.Lane;
  * when this peer's reads show it. The lane owns all fields except the queue.
  */
 public final class GroupCommit {
+    /** The limit of a change, and of a group. */
+    static final int MAX_BYTES = RatisProperties.MAX_ENTRY_BYTES / 2;
+
     private static final int MAX_WAITING = 50_000;
     private static final long MAX_WAITING_BYTES = 64L << 20;
     private static final int MAX_GROUP = 4096;
@@ -85,12 +88,17 @@ public final class GroupCommit {
         /** Has the leader commit the changes as one entry, and returns its index. */
         CompletionStage<Long> commit(PeerId leader, RequestId id, List<? extends LogCommand> changes, Duration timeout);
 
-        /** Completes when the entry has been applied to this peer's pin set; fails after the timeout, or if the engine stops. */
+        /** Completes when the entry has been applied on this peer; fails after the timeout, or if the engine stops. */
         CompletableFuture<Void> applied(long index, Duration timeout);
 
-        /** Returns true if a committed change has overtaken the entries that this peer cannot apply. May block on the disk. */
-        default boolean isAppliedEarly(LogCommand change) {
-            return false;
+        /** As {@link #applied}, but a withdrawal that is applied ahead of earlier entries counts too. */
+        default CompletableFuture<Void> shown(long index, Duration timeout) {
+            return applied(index, timeout);
+        }
+
+        /** Completes when a change that is not {@linkplain LogCommand#local local} may be acknowledged; fails if the engine stops. */
+        default CompletableFuture<Void> readable(long index, Duration timeout) {
+            return applied(index, timeout);
         }
     }
 
@@ -123,11 +131,8 @@ public final class GroupCommit {
 
     /** As {@link #submit(LogCommand)}, but may send the group inline. */
     public CompletionStage<Void> submit(LogCommand change, InlinePermit permit) {
-        int most = RatisProperties.MAX_ENTRY_BYTES / 2;
-        if (change.bytes() > most) {
-            return failed(
-                    ErrorCode.TOO_LARGE,
-                    change.subject() + " takes " + change.bytes() + " bytes, the limit is " + most);
+        if (change.bytes() > MAX_BYTES) {
+            return CompletableFuture.failedFuture(tooLarge(change.subject(), change.bytes()));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (queue) {
@@ -151,6 +156,11 @@ public final class GroupCommit {
             return failed(ErrorCode.UNAVAILABLE, "shutting down. Pin could not be written");
         }
         return done;
+    }
+
+    static ClusterException tooLarge(String subject, int bytes) {
+        return new ClusterException(
+                ErrorCode.TOO_LARGE, subject + " takes " + bytes + " bytes, the limit is " + MAX_BYTES);
     }
 
     private static CompletionStage<Void> failed(ErrorCode code, String message) {
@@ -208,7 +218,9 @@ public final class GroupCommit {
         int bytes = 0;
         synchronized (queue) {
             for (Waiting next = queue.peekFirst(); next != null; next = queue.peekFirst()) {
-                if (changes.size() == MAX_GROUP || bytes + next.change.bytes() > RatisProperties.MAX_ENTRY_BYTES / 2) {
+                if (changes.size() == MAX_GROUP
+                        || bytes + next.change.bytes() > MAX_BYTES
+                        || (!changes.isEmpty() && changes.get(0).urgent() != next.change.urgent())) {
                     break;
                 }
                 queue.removeFirst();
@@ -267,18 +279,33 @@ public final class GroupCommit {
 
     private void committed(Group group, long index) {
         next(group);
-        CompletableFuture<Void> here = peer.applied(index, settings.networkTimeout());
-        if (here.isDone() && !here.isCompletedExceptionally()) {
-            answers.complete(group.done, null);
+        List<CompletableFuture<Void>> local = new ArrayList<>();
+        List<CompletableFuture<Void>> others = new ArrayList<>();
+        for (int i = 0; i < group.changes.size(); i++) {
+            (group.changes.get(i).local() ? local : others).add(group.done.get(i));
+        }
+        if (!local.isEmpty()) {
+            acknowledge(local, peer.shown(index, settings.networkTimeout()));
+        }
+        if (!others.isEmpty()) {
+            acknowledge(others, peer.readable(index, settings.networkTimeout()));
+        }
+    }
+
+    private void acknowledge(List<CompletableFuture<Void>> writers, CompletableFuture<Void> visible) {
+        if (visible.isDone() && !visible.isCompletedExceptionally()) {
+            answers.complete(writers, null);
             return;
         }
         unapplied++;
-        here.whenComplete((done, thrown) -> {
+        visible.whenComplete((done, thrown) -> {
             ClusterException failure = thrown == null ? null : unconfirmed(ClusterException.of(thrown));
-            Runnable respond = () -> respond(group, failure);
-            // Responding to a failure reads the disk, which the thread of a timer must not do.
-            if (!(failure == null ? runInline(respond) : lane.executeAlways(respond))) {
-                Answers.completeNow(group.done, failure);
+            Runnable respond = () -> {
+                unapplied--;
+                answers.complete(writers, failure);
+            };
+            if (!runInline(respond)) {
+                Answers.completeNow(writers, failure);
             }
         });
     }
@@ -286,21 +313,6 @@ public final class GroupCommit {
     private static ClusterException unconfirmed(ClusterException cause) {
         return new ClusterException(
                 ErrorCode.UNAVAILABLE, "the write may have been committed, but " + cause.getMessage(), cause);
-    }
-
-    private void respond(Group group, @Nullable ClusterException failure) {
-        unapplied--;
-        if (failure == null) {
-            answers.complete(group.done, null);
-            return;
-        }
-        List<CompletableFuture<Void>> visible = new ArrayList<>();
-        List<CompletableFuture<Void>> invisible = new ArrayList<>();
-        for (int i = 0; i < group.changes.size(); i++) {
-            (peer.isAppliedEarly(group.changes.get(i)) ? visible : invisible).add(group.done.get(i));
-        }
-        answers.complete(visible, null);
-        answers.complete(invisible, failure);
     }
 
     private void tryAgain(Group group, ClusterException failure) {

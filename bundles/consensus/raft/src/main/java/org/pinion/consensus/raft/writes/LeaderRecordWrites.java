@@ -17,67 +17,81 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.pinion.consensus.common.RecordRows;
+import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.engine.RatisEngine;
-import org.pinion.consensus.raft.log.LogCommand;
+import org.pinion.consensus.raft.log.ConditionalCommit;
+import org.pinion.consensus.raft.log.EntryChanges;
 import org.pinion.consensus.raft.log.RecordCommand;
+import org.pinion.consensus.raft.log.RecordName;
 import org.pinion.consensus.raft.log.RequestId;
-import org.pinion.consensus.raft.membership.RecordGate;
+import org.pinion.consensus.raft.membership.RecordGates;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.records.RecordCommit;
 
-/** Appends all changes of records at the leader, and checks the conditional ones under the same lock. Thread-safe; methods block on the disk. */
+/**
+ * Appends all changes of records at the leader, and checks the conditional ones under the same lock. A commit with pins also takes the lock of
+ * {@link LeaderPinWrites}, after this one. Thread-safe; methods block on the disk.
+ */
 public final class LeaderRecordWrites {
     private final RatisEngine engine;
     private final Datastore store;
-    private final RecordGate gate;
+    private final LeaderPinWrites pinWrites;
+    private final RecordGates gates;
     private final Duration timeout;
-    private final UnappliedChanges<Name> unapplied;
+    private final UnappliedChanges<RecordName> unapplied;
 
-    /** A conditional write is never retried, so each is a new request of this client. */
+    /** A conditional commit is never retried, so each is a new request of this client. */
     private final UUID client = UUID.randomUUID();
 
     private long requests;
 
-    private record Name(String table, String key) {}
-
-    public LeaderRecordWrites(RatisEngine engine, Datastore store, RecordGate gate, Duration timeout) {
+    public LeaderRecordWrites(
+            RatisEngine engine, Datastore store, LeaderPinWrites pinWrites, RecordGates gates, Duration timeout) {
         this.engine = engine;
         this.store = store;
-        this.gate = gate;
+        this.pinWrites = pinWrites;
+        this.gates = gates;
         this.timeout = timeout;
         unapplied = new UnappliedChanges<>(engine);
     }
 
     /** Commits an unconditional entry, as {@link RatisEngine#commit} does. Throws if it is malformed. */
     public synchronized CompletableFuture<Long> commit(RequestId id, byte[] entry) {
-        List<Name> names = RecordCommand.decode(ByteBuffer.wrap(entry)).stream()
-                .map(change -> new Name(change.table(), change.key()))
-                .toList();
+        List<RecordChange> changes = RecordCommand.decode(ByteBuffer.wrap(entry));
         try {
-            gate.admitRecords(engine::members);
+            gates.records().admitEntry(engine::members);
         } catch (ClusterException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        return unapplied.track(names, engine.commit(id, entry));
+        return track(changes, engine.commit(id, entry));
     }
 
-    /** Commits a record if its condition holds. Throws {@code UNAVAILABLE} unless this peer is a ready leader. */
-    public synchronized CompletableFuture<ConditionalResponse> commit(ConditionalRecord write) {
-        String table = write.change().table();
-        boolean conflicts = unapplied.keys().stream()
-                .anyMatch(name -> name.table.equals(table) && name.key.startsWith(write.prefix()));
-        if (conflicts
-                || !RecordRows.holds(store, new RecordCommit.Condition(table, write.prefix(), write.expectedKey()))) {
+    /** Appends a commit as one entry if all its conditions hold. Throws {@code UNAVAILABLE} unless this peer is a ready leader. */
+    public synchronized CompletableFuture<ConditionalResponse> commit(ConditionalCommit commit) {
+        if (!commit.holdsForRecords(store, unapplied.keys())) {
             return unapplied.rejection(timeout);
         }
+        Optional<CompletableFuture<Long>> committed = commit.pins().isEmpty()
+                ? Optional.of(append(commit.entry()))
+                : pinWrites.appendIfUnchanged(commit, () -> append(commit.entry()));
+        return committed
+                .map(stage -> stage.thenApply(index -> new ConditionalResponse(index, BitSet.valueOf(new long[] {1}))))
+                .orElseGet(() -> unapplied.rejection(timeout));
+    }
+
+    private CompletableFuture<Long> append(EntryChanges entry) {
+        gates.records().admitEntry(engine::members);
+        if (!entry.pins().isEmpty()) {
+            gates.pinsInCommits().admitEntry(engine::members);
+        }
         unapplied.requireLeader();
-        return commit(
-                        new RequestId(client, ++requests),
-                        LogCommand.encode(List.of(new RecordCommand(List.of(write.change())))))
-                .thenApply(index -> new ConditionalResponse(index, BitSet.valueOf(new long[] {1})));
+        return track(entry.records(), engine.commit(new RequestId(client, ++requests), entry.encode()));
+    }
+
+    private CompletableFuture<Long> track(List<RecordChange> changes, CompletableFuture<Long> committed) {
+        return unapplied.track(changes.stream().map(RecordName::of).toList(), committed);
     }
 }

@@ -1,0 +1,128 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft.writes;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.raft.engine.LeaderForwarder;
+import org.pinion.consensus.raft.engine.RatisEngine;
+import org.pinion.consensus.raft.log.ConditionalCommit;
+import org.pinion.consensus.raft.log.RecordCommand;
+import org.pinion.consensus.raft.reads.RecordReads;
+import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.storage.RecordStorage;
+import org.pinion.consensus.raft.transport.RaftTransport;
+import org.pinion.consensus.raft.transport.RequestType;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommit.Outcome;
+
+/**
+ * Sends this peer's commits of records to the leader. Unconditional ones share entries. One with conditions or pins is sent once, because a
+ * repetition could conflict with the first attempt. Call it on the node's lane; it blocks on the disk.
+ *
+ * @param group sends the unconditional commits
+ * @param asLeader commits while this peer is the leader
+ * @param timeout of a request to the leader, and of the wait for this peer to apply a commit
+ */
+public record CommitSender(
+        PeerId self,
+        RatisEngine engine,
+        RaftTransport transport,
+        LeaderForwarder forwarder,
+        GroupCommit group,
+        LeaderRecordWrites asLeader,
+        PinStorage storage,
+        RecordStorage records,
+        RecordReads reads,
+        Duration timeout) {
+    /** Does what {@link org.pinion.spi.records.RecordCommits#commit} specifies, but may also throw. */
+    public CompletionStage<Outcome> send(RecordCommit commit) {
+        ConditionalCommit request = ConditionalCommit.of(commit, storage.codec());
+        boolean local = commit.durability() == RecordCommit.Durability.LOCAL;
+        records.checkSpace(request.entry());
+        if (commit.conditions().isEmpty() && commit.pins().isEmpty()) {
+            return group.submit(new RecordCommand(request.records(), local, records.isUrgent(request.records())))
+                    .thenApply(done -> Outcome.STORED_AT_MAJORITY);
+        }
+        PeerId leader = engine.leader();
+        if (leader == null) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "there is no leader, which takes a majority of the members; try again");
+        }
+        if (leader.equals(self) || transport.supportsCommits(leader).orElse(true)) {
+            return checkAt(leader, request).thenCompose(response -> outcome(response, local));
+        }
+        return sendInTwoParts(leader, request, local);
+    }
+
+    private CompletionStage<ConditionalResponse> checkAt(PeerId leader, ConditionalCommit request) {
+        byte[] content = request.encode();
+        if (content.length > GroupCommit.MAX_BYTES) {
+            throw GroupCommit.tooLarge("a commit with its pins and conditions", content.length);
+        }
+        return leader.equals(self)
+                ? asLeader.commit(request)
+                : forward(leader, RequestType.CONDITIONAL_COMMIT, content);
+    }
+
+    private CompletionStage<ConditionalResponse> forward(PeerId leader, RequestType type, byte[] content) {
+        return forwarder.forward(leader, type, content, timeout).thenApply(ConditionalResponse::decode);
+    }
+
+    /** Also after a rejection the caller's next read has to show the log up to the response. */
+    private CompletionStage<Outcome> outcome(ConditionalResponse response, boolean local) {
+        boolean accepted = response.accepted().get(0);
+        long index = response.index();
+        CompletableFuture<Void> visible = !local
+                ? reads.readable(index)
+                : accepted ? engine.shown(index, timeout) : engine.applied(index, timeout);
+        return visible.thenApply(done -> accepted ? Outcome.STORED_AT_MAJORITY : Outcome.REJECTED);
+    }
+
+    /** A leader of release 0.3.0 checks a condition only for one change, so the others follow in a second entry. */
+    private CompletionStage<Outcome> sendInTwoParts(PeerId leader, ConditionalCommit request, boolean local) {
+        LegacyConditionalRecord guarded = LegacyConditionalRecord.guardedPartOf(request)
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_SUPPORTED,
+                        "the raft leader " + leader + " runs an earlier release, which checks only one condition for"
+                                + " one record; upgrade that peer"));
+        List<RecordChange> rest = new ArrayList<>(request.records());
+        rest.remove(guarded.change());
+        RecordCommand second = new RecordCommand(rest, local, records.isUrgent(rest));
+        return forward(leader, RequestType.CONDITIONAL_RECORD, guarded.encode())
+                .thenCompose(response -> rest.isEmpty() || !response.accepted().get(0)
+                        ? outcome(response, local)
+                        : group.submit(second).handle((done, failure) -> secondOutcome(failure)));
+    }
+
+    private static Outcome secondOutcome(@Nullable Throwable failure) {
+        if (failure != null) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "a leader of an earlier release has stored the first record of a commit, and perhaps not the"
+                            + " others; repeat the write: "
+                            + ClusterException.of(failure).getMessage(),
+                    failure);
+        }
+        return Outcome.STORED_AT_MAJORITY;
+    }
+}

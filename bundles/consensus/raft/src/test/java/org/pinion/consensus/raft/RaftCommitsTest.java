@@ -1,0 +1,193 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.Await;
+import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommit.Condition;
+import org.pinion.spi.records.RecordCommit.Durability;
+import org.pinion.spi.records.RecordCommit.Outcome;
+import org.pinion.spi.records.RecordCommit.Write;
+import org.pinion.spi.records.RecordReader;
+
+/** What the contract tests leave out: the order of entries on a full peer, and members of release 0.3.0. */
+@Tag("slow")
+class RaftCommitsTest {
+    @TempDir
+    Path folder;
+
+    private static void await(String what, BooleanSupplier condition) {
+        Await.until(what, TestPins.PATIENCE, () -> condition.getAsBoolean() ? "" : "not yet", () -> "");
+    }
+
+    private static Write put(String table, String key) {
+        return new Write(table, key, new byte[] {1});
+    }
+
+    private static Outcome commit(TestPeer peer, RecordCommit commit) {
+        await("records can be written", () -> peer.consensus().unavailable().isEmpty());
+        return peer.consensus().commit(commit).toCompletableFuture().join();
+    }
+
+    private static void commit(TestPeer peer, Durability durability, Write... writes) {
+        commit(peer, new RecordCommit(List.of(writes), durability));
+    }
+
+    private static RecordCommit onCondition(List<Condition> conditions, Write... writes) {
+        return new RecordCommit(List.of(writes), Durability.MAJORITY, conditions, List.of());
+    }
+
+    private static RecordCommit withPin(int number) {
+        Pin pin = TestPins.pinOf(number);
+        return new RecordCommit(
+                List.of(put("t", "owner" + number)),
+                Durability.LOCAL,
+                List.of(),
+                List.of(new PinWrite(PinVersions.of(pin.cid(), null), pin, PinWrite.Intent.OPERATOR)));
+    }
+
+    private static List<String> keys(RecordReader reader) {
+        return reader.scan("t", "", "").map(ClusterRecord::key).take(10_000);
+    }
+
+    private static RecordReader barrier(TestPeer peer) {
+        return peer.consensus().barrier().toCompletableFuture().join();
+    }
+
+    @Test
+    void aFullFollowerReadsAndDeletesThroughTheLeader() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            TestPeer b = cluster.start("b");
+            commit(b, Durability.LOCAL, put("t", "x"), put("t", "y"));
+            RecordReader earlier = barrier(b);
+            b.full = true;
+            commit(
+                    a,
+                    Durability.MAJORITY,
+                    IntStream.range(100, 200).mapToObj(i -> put("t", "k" + i)).toArray(Write[]::new));
+
+            assertThat(keys(barrier(b))).hasSize(102).isSorted();
+            assertThat(b.consensus().isBehind()).isTrue();
+            commit(b, Durability.MAJORITY, new Write("t", "x", null));
+            commit(a, Durability.MAJORITY, new Write("t", "y", null));
+
+            assertThat(earlier.get("t", "x")).isEmpty();
+            assertThat(barrier(b).get("t", "y")).isEmpty();
+            assertThat(keys(RecordReader.of(b.consensus()))).containsExactly("x", "y");
+            b.full = false;
+            await("it has caught up", () -> !b.consensus().isBehind());
+            assertThat(keys(RecordReader.of(b.consensus()))).hasSize(100);
+        }
+    }
+
+    @Test
+    void aFullFollowerShowsAllOfACommitWithAWithdrawalOrNothing() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            cluster.set("network.timeout", "10m");
+            TestPeer b = cluster.start("b");
+            commit(b, Durability.LOCAL, put("t", "token"));
+            List<String> halves = new CopyOnWriteArrayList<>();
+            b.full = true;
+            commit(a, Durability.LOCAL, put("t", "token"), put("t", "other"));
+            commit(a, Durability.LOCAL, put("revocations", "waits"), put("t", "needs space"));
+
+            assertThat(b.consensus()
+                            .commit(new RecordCommit(
+                                    List.of(put("revocations", "token"), new Write("t", "token", null)),
+                                    Durability.LOCAL)))
+                    .succeedsWithin(TestPins.PATIENCE);
+
+            assertThat(b.consensus().get("revocations", "token")).isPresent();
+            assertThat(b.consensus().get("revocations", "waits")).isEmpty();
+            assertThat(b.consensus().tables()).containsExactly("revocations");
+            b.beforeWrite(() -> b.consensus().get("t", "token").ifPresent(back -> halves.add("the token is back")));
+            b.full = false;
+            await("the rest", () -> b.consensus().get("revocations", "waits").isPresent());
+            assertThat(halves).isEmpty();
+        }
+    }
+
+    @Test
+    void underALeaderOfTheLastReleaseOneGuardedPutWorksAndReadsWait() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            TestPeer b = cluster.start("b");
+            a.hideCommitSupportFrom(b);
+            List<Condition> absent = List.of(new Condition("t", "slot/", ""));
+
+            assertThat(commit(b, onCondition(absent, put("t", "owner"), put("t", "slot/1"))))
+                    .isEqualTo(Outcome.STORED_AT_MAJORITY);
+            assertThat(commit(b, onCondition(absent, put("t", "loser"), put("t", "slot/2"))))
+                    .isEqualTo(Outcome.REJECTED);
+            assertThatThrownBy(() -> commit(b, onCondition(absent, put("t", "slot/3"), put("t", "slot/4"))))
+                    .hasMessageContaining("upgrade that peer");
+            assertThat(b.consensus().carriesPins()).isFalse();
+            assertThat(a.changedRecords()).containsExactly("slot/1", "owner");
+
+            b.full = true;
+            commit(a, Durability.LOCAL, put("t", "does not fit"));
+            assertThatThrownBy(() -> barrier(b)).hasMessageContaining("has not caught up");
+        }
+    }
+
+    @Test
+    void theLeaderRefusesPinsInACommitWhileAMemberCannotApplyThem() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            TestPeer b = cluster.start("b");
+            await("the follower knows", () -> b.consensus().carriesPins());
+            b.hideCommitSupportFrom(a);
+
+            assertThatThrownBy(() -> commit(b, withPin(1))).hasMessageContaining("commits with pins cannot be written");
+            assertThat(a.pins().size()).isZero();
+            assertThat(a.consensus().tables()).isEmpty();
+        }
+    }
+
+    @Test
+    void afterACommitWithPinsAPeerOfTheLastReleaseCannotJoinEvenAMemberThatGotASnapshot() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            commit(a, withPin(1));
+            TestPeer b = cluster.start("b");
+            assertThat(b.changedRecords()).containsExactly(TestPeer.SNAPSHOT, "owner1");
+            TestCluster.join(b.consensus().removePeer(a.id()).toCompletableFuture());
+            a.close();
+
+            try (TestPeer old = cluster.startWithoutAdding("old")) {
+                old.hideCommitSupportFrom(b);
+                assertThatThrownBy(() ->
+                                TestCluster.join(b.consensus().addPeer(old.id()).toCompletableFuture()))
+                        .hasMessageContaining("this cluster uses commits with pins");
+            }
+        }
+    }
+}
