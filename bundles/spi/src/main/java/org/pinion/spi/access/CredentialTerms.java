@@ -112,11 +112,21 @@ public record CredentialTerms(
                         expires == null ? null : Instant.parse(expires)));
     }
 
+    /** A caller's attributes without those that hold its terms, which mean nothing to a person. */
+    public static Map<String, String> otherAttributes(Caller caller) {
+        Map<String, String> attributes = new HashMap<>(caller.attributes());
+        attributes.remove(REVOCATIONS);
+        attributes.remove(EXPIRES);
+        return attributes;
+    }
+
     /** The caller with these terms among its attributes. */
     public Caller attachTo(Caller caller) {
-        Map<String, String> attributes = new HashMap<>(caller.attributes());
+        Map<String, String> attributes = otherAttributes(caller);
         attributes.put(REVOCATIONS, revocations.stream().map(Revocation::encode).collect(Collectors.joining(" ")));
-        attributes.compute(EXPIRES, (name, earlier) -> expires == null ? null : expires.toString());
+        if (expires != null) {
+            attributes.put(EXPIRES, expires.toString());
+        }
         return new Caller(caller.kind(), caller.user(), caller.role(), caller.credential(), attributes);
     }
 

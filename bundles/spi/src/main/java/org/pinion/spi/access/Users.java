@@ -28,6 +28,9 @@ public interface Users {
     /** The longest name of a user of any authenticator. */
     int MAX_NAME_LENGTH = 200;
 
+    /** The table of cluster records that has the key {@code NAME/GENERATION} for each user who has been added. */
+    String TABLE = "users";
+
     /** The table of cluster records that revoke tokens and remove users. A restore of older records must keep its entries. */
     String REVOCATIONS_TABLE = "revocations";
 

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.pinion.access.credentials.RootResolver;
 import org.pinion.access.users.UsersComponent;
-import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
@@ -63,19 +63,6 @@ class LinkLifetimeTest {
     private SimulatedCluster cluster;
 
     private record Issued(String id, String secret) {}
-
-    /** References are plain paths here, and lead to their root. */
-    private static final class RootResolver implements ContentResolver {
-        @Override
-        public Resolved resolve(String reference, Caller caller) {
-            return new Resolved(IpfsPath.parse(reference), "");
-        }
-
-        @Override
-        public Cid cid(String reference, Caller caller) {
-            return IpfsPath.parse(reference).root();
-        }
-    }
 
     private void start(SimulatedCluster.Mode mode, int peers) {
         cluster = new SimulatedCluster(mode, 1).start(peers);
@@ -212,10 +199,11 @@ class LinkLifetimeTest {
         Issued link = share(0, ADA, "1h");
         ClusterRecords records = cluster.peer(0).get(ClusterRecords.class);
 
+        byte[] user = records.get("users", "ada/0").orElseThrow();
         SimulatedCluster.await(records.delete("users", "ada/0"));
-        assertThat(open(0, link.secret())).startsWith("410");
-        cluster.peer(0).process().services.remove(Users.class);
-        assertThat(open(0, link.secret())).startsWith("503 Users");
+        assertThat(open(0, link.secret())).startsWith("404");
+
+        SimulatedCluster.await(records.put("users", "ada/0", user));
         SimulatedCluster.await(
                 records.delete("link-keys", rows("link-keys").get(0).key()));
         assertThat(open(0, link.secret())).startsWith("503 this peer does not have the key");
@@ -235,6 +223,20 @@ class LinkLifetimeTest {
 
         cluster.peer(0).as(manager).call("ShareRemove", "id=" + link.id());
         assertEverywhere(link, "410");
+    }
+
+    @Test
+    void seeingAllPinsDoesNotLetAUserShareThoseOfOthers() {
+        start(SimulatedCluster.Mode.CRDT, 1);
+        Map<String, String> allPins = Map.of(Caller.ALL_PINS, "true");
+        Caller auditor = new Caller(Caller.Kind.USER, "bob", Role.READ, "token audit", allPins);
+        Caller owner = new Caller(Caller.Kind.USER, "ada", Role.READ, "token audit", allPins);
+
+        assertThatThrownBy(() -> share(0, auditor, "1h"))
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.httpStatus()).isEqualTo(403));
+        assertEverywhere(share(0, owner, "1h"), "report.txt");
+        assertEverywhere(share(0, Caller.user("eve", Role.MANAGE, "token eve"), "1h"), "report.txt");
     }
 
     @Test

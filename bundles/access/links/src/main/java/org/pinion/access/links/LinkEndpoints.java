@@ -34,6 +34,7 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.job.Dormant;
 
 /** Creates, lists and revokes share links. Every role may, because a link grants no more than its user can read and pass on. */
@@ -118,10 +119,10 @@ final class LinkEndpoints {
 
     private Cursor<ShareLink> list(EndpointCall call) {
         Caller caller = call.exchange().caller();
-        LinkStore store = module.get().store();
+        Credentials<LinkRow> links = module.get().links();
         Instant now = module.get().clock().estimate();
-        return Cursor.of(store.all().stream()
-                .filter(link -> manages(caller, link) && store.isValid(link, now))
+        return Cursor.of(links.list("").take(Integer.MAX_VALUE).stream()
+                .filter(link -> manages(caller, link) && links.isValid(link, now))
                 .sorted(Comparator.comparing(LinkRow::created).reversed())
                 .map(link -> new ShareLink(
                         link.id(),
@@ -141,14 +142,15 @@ final class LinkEndpoints {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST, "the ID of a link has 16 hexadecimal digits; \"share ls\" lists the IDs");
         }
-        LinkStore store = module.get().store();
-        LinkRow link = store.find(id)
+        Credentials<LinkRow> links = module.get().links();
+        LinkRow link = links.get(id)
                 .filter(found -> manages(call.exchange().caller(), found))
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND, "you have no link " + id + "; \"share ls\" lists your links"));
         call.exchange().auditTarget(id + " " + link.source());
-        store.revoke(link);
-        return new CommandResult("the link " + id + " to " + ContentReferences.quote(link.label()) + " was revoked");
+        return new CommandResult(links.revoke(id)
+                .orElseThrow()
+                .message("the link " + id + " to " + ContentReferences.quote(link.label()) + " was revoked"));
     }
 
     private static boolean manages(Caller caller, LinkRow link) {

@@ -21,21 +21,24 @@ import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.json.model.links.NewShareLink;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.CredentialOwner;
+import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.internal.AgreedTime;
 import org.pinion.toolkit.internal.ShareLinks;
 
 /** Creates links. Any thread; blocks. */
 final class LinkIssuer {
-    private final LinkStore store;
+    private final Credentials<LinkRow> links;
     private final SigningKeys keys;
     private final LinkClock clock;
     private final SharedContent content;
     private final GatewayOrigin gateway;
 
-    LinkIssuer(LinkStore store, SigningKeys keys, LinkClock clock, Parts parts) {
-        this.store = store;
+    LinkIssuer(Credentials<LinkRow> links, SigningKeys keys, LinkClock clock, Parts parts) {
+        this.links = links;
         this.keys = keys;
         this.clock = clock;
         content = new SharedContent(parts);
@@ -44,8 +47,9 @@ final class LinkIssuer {
 
     /** Records a link of the exchange's caller, and returns the only copy of its secret. */
     NewShareLink issue(String reference, Duration lifetime, Exchange exchange) {
-        LinkRow.Owner owner = store.ownerFor(exchange.caller());
-        ShareLinks.Grant grant = content.find(reference, exchange.caller());
+        Caller caller = exchange.caller();
+        CredentialOwner owner = caller.kind() == Caller.Kind.OPERATOR ? null : links.owner(caller.user());
+        ShareLinks.Grant grant = content.find(reference, caller);
         AgreedTime.Medians now = clock.require();
         Instant created = now.earlier().truncatedTo(ChronoUnit.SECONDS);
         Instant expires = created.plusSeconds(lifetime.toSeconds());
@@ -80,7 +84,7 @@ final class LinkIssuer {
 
     /** The lock keeps concurrent requests at this peer within the limits. */
     private synchronized void add(LinkRow link, Instant now) {
-        LinkLimits.checkRoom(store.all(), link.user(), other -> store.isValid(other, now));
-        store.links.put(link.id(), link);
+        LinkLimits.checkRoom(links.list("").take(Integer.MAX_VALUE), link.user(), other -> links.isValid(other, now));
+        links.issue(link);
     }
 }

@@ -18,7 +18,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.DocumentField;
-import org.pinion.spi.access.Users;
+import org.pinion.toolkit.credential.Credential;
+import org.pinion.toolkit.credential.CredentialKind;
+import org.pinion.toolkit.credential.CredentialOwner;
+import org.pinion.toolkit.table.RowCodec;
+import org.pinion.toolkit.table.Table;
+import org.pinion.toolkit.table.TablePolicy;
 
 /**
  * The record of a share link. It is written once, and has no secret.
@@ -29,24 +34,20 @@ import org.pinion.spi.access.Users;
  */
 record LinkRow(
         String id,
-        @DocumentField(optional = true) @Nullable Owner owner,
+        @DocumentField(optional = true) @Nullable CredentialOwner owner,
         Cid cid,
         String source,
         String label,
         Instant created,
         Instant expires,
         String key) {
-    /**
-     * The user with whom a link ends.
-     *
-     * @param generation see {@link Users#generation}
-     * @param added whether the table of users had the user; those of an OpenID Connect issuer need not be in it
-     */
-    record Owner(String user, int generation, boolean added) {
-        boolean hasEnded(Users users) {
-            return users.generation(user) != generation || (added && !users.exists(user));
-        }
-    }
+    /** An unreadable row grants nothing. */
+    static final CredentialKind<LinkRow> KIND = CredentialKind.of(
+            Table.of("links", RowCodec.json(LinkRow.class))
+                    .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false))
+                    .skipUnreadable(),
+            "link-revocations",
+            link -> new Credential(link.id, link.owner, link.expires));
 
     /** Empty for an operator. */
     String user() {

@@ -14,38 +14,35 @@
 package org.pinion.access.links;
 
 import java.time.Instant;
+import java.util.Optional;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.endpoint.HttpStatusException;
-import org.pinion.spi.part.Part;
+import org.pinion.toolkit.credential.Credentials;
+import org.pinion.toolkit.credential.FoundCredential;
 import org.pinion.toolkit.internal.ShareLinks;
 
 /** Checks the secret of a link against the records. It caches nothing, so a revocation counts as soon as it arrives. Any thread; blocks. */
-record LinkVerifier(LinkStore store, SigningKeys keys, LinkClock clock, Part<JoinState> joining) implements ShareLinks {
+record LinkVerifier(Credentials<LinkRow> links, SigningKeys keys, LinkClock clock) implements ShareLinks {
     private static final String ASK = "; ask the sender for a new one";
 
     @Override
     public Grant verify(String secret) {
         LinkSecret.Claim claim = LinkSecret.claim(secret).orElseThrow(LinkVerifier::invalid);
-        JoinState state = joining.now();
-        // A peer that is still joining may have a link without its revocation.
-        if (state != null && state.waiting().isPresent()) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, "this peer does not have the records of its cluster yet; try again later");
-        }
+        Optional<FoundCredential<LinkRow>> stored = links.find(claim.id());
         Instant now = clock.require().later();
-        LinkRow link = store.find(claim.id())
-                .orElseThrow(() -> now.isBefore(claim.expires()) ? invalid() : expired(claim.expires()));
-        byte[] key = keys.open(link.key())
+        FoundCredential<LinkRow> found =
+                stored.orElseThrow(() -> now.isBefore(claim.expires()) ? invalid() : expired(claim.expires()));
+        LinkRow link = found.row();
+        byte[] key = keys.open(found)
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.UNAVAILABLE,
                         "this peer does not have the key of this link; try again later, or at another peer"));
         if (!LinkSecret.matches(secret, link, key)) {
             throw invalid();
         }
-        if (store.isRevoked(link)) {
+        if (found.isRevoked()) {
             throw new HttpStatusException(410, "this link has been revoked" + ASK);
         }
         if (!now.isBefore(link.expires())) {

@@ -25,10 +25,11 @@ import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.internal.ShareLinks;
 import org.pinion.toolkit.job.Dormant;
 
-/** Registers the services of this bundle. Everything behind them is dormant until a link is created, listed or opened here. */
+/** Registers the services of this bundle. Apart from one barrier after the start, it is dormant until a link is created, listed or opened here. */
 @Component(
         name = "org.pinion.access.links",
         service = {},
@@ -42,7 +43,8 @@ public final class LinksComponent implements ShareLinks, SealedValues, EndpointP
     @Activate
     public LinksComponent(BundleContext context, @Reference Executors executors) {
         parts = new Parts(context);
-        module = new Dormant<>(() -> LinksModule.start(parts, executors));
+        Credentials<LinkRow> links = LinkRow.KIND.open(parts, executors);
+        module = new Dormant<>(() -> LinksModule.start(links, parts, executors));
         parts.provide(ShareLinks.class, this);
         parts.provide(SealedValues.class, this);
         parts.provide(EndpointProvider.class, this);

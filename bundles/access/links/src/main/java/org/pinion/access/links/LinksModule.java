@@ -13,23 +13,18 @@
  */
 package org.pinion.access.links;
 
-import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.Credentials;
 
 /** The parts of this bundle that exist once a link is used at this peer. */
-record LinksModule(LinkStore store, SigningKeys keys, LinkClock clock, LinkVerifier verifier, LinkIssuer issuer) {
-    /** Prunes until the parts are closed. Never waits. */
-    static LinksModule start(Parts parts, Executors executors) {
-        LinkStore store = new LinkStore(parts);
+record LinksModule(
+        Credentials<LinkRow> links, SigningKeys keys, LinkClock clock, LinkVerifier verifier, LinkIssuer issuer) {
+    /** Works until the parts are closed. Never waits. */
+    static LinksModule start(Credentials<LinkRow> links, Parts parts, Executors executors) {
         SigningKeys keys = new SigningKeys(parts);
         LinkClock clock = new LinkClock(executors.clock(), parts);
-        new LinkPruningJob(store, clock, parts, executors).start();
         return new LinksModule(
-                store,
-                keys,
-                clock,
-                new LinkVerifier(store, keys, clock, parts.of(JoinState.class)),
-                new LinkIssuer(store, keys, clock, parts));
+                links, keys, clock, new LinkVerifier(links, keys, clock), new LinkIssuer(links, keys, clock, parts));
     }
 }

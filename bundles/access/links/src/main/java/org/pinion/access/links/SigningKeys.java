@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.FoundCredential;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TablePolicy;
@@ -59,6 +60,12 @@ final class SigningKeys {
     /** Empty if the row or its sealing secret has not reached this peer. */
     Optional<byte[]> open(String id) {
         return rows.get(id).flatMap(row -> open(id, row));
+    }
+
+    /** The key of a link, which this peer need not have stored either. */
+    Optional<byte[]> open(FoundCredential<LinkRow> link) {
+        String id = link.row().key();
+        return link.read(rows).get(id).flatMap(row -> open(id, row));
     }
 
     private Optional<byte[]> open(String id, Row row) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.common.Redaction;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.toolkit.credential.CredentialOwner;
 
 /** The rules of links that need no cluster. */
 class LinkRulesTest {
@@ -35,7 +36,7 @@ class LinkRulesTest {
     private static LinkRow link(String user) {
         return new LinkRow(
                 "00112233445566aa",
-                new LinkRow.Owner(user, 1, true),
+                new CredentialOwner(user, 1, true),
                 Cid.parse("bafkqaaa"),
                 "/ipfs/bafkqaaa",
                 "a.txt",

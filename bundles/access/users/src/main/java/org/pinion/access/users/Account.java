@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.spi.access.Users;
+import org.pinion.toolkit.credential.CredentialOwner;
 
 /**
  * One lifetime of a user's name, from its addition to its removal.
@@ -41,6 +42,10 @@ record Account(String user, int generation) {
         return parts.matches() && isName(parts.group(1))
                 ? Optional.of(new Account(parts.group(1), Integer.parseInt(parts.group(2))))
                 : Optional.empty();
+    }
+
+    CredentialOwner owner() {
+        return new CredentialOwner(user, generation, true);
     }
 
     String key() {

@@ -62,7 +62,7 @@ final class InitialToken {
         }
         if (job == null) {
             job = Job.define("users.initial-token", JobScope.EVERY_PEER, parts, executors)
-                    .needs(store.tokens.storage())
+                    .needs(store.tokens.rows().storage())
                     .build(this::record);
         }
         job.wake();
@@ -85,10 +85,10 @@ final class InitialToken {
     private Next record(JobRun run) {
         Token wanted = token;
         run.progress("");
-        if (wanted == null || (store.wasAdded(ACCOUNT) && store.tokens.contains(wanted.id()))) {
+        if (wanted == null || (store.wasAdded(ACCOUNT) && store.tokens.rows().contains(wanted.id()))) {
             return Next.IDLE;
         }
-        Optional<String> obstacle = store.tokens.unwritable();
+        Optional<String> obstacle = store.tokens.rows().unwritable();
         if (obstacle.isPresent()) {
             run.progress(obstacle.get());
             return Next.after(RETRY_DELAY);
@@ -96,7 +96,7 @@ final class InitialToken {
         if (!store.wasAdded(ACCOUNT)) {
             store.add(ACCOUNT, wanted.created());
         }
-        store.add(wanted);
+        store.tokens.issue(wanted);
         return Next.IDLE;
     }
 }

@@ -96,7 +96,7 @@ interfaces, with a self-signed certificate, and saves it as api.restapi.remote_l
             if (!store.wasAdded(account)) {
                 store.add(account, now);
             }
-            store.add(Token.of(text, account, name, new Token.Grant(role, false, ""), now));
+            store.tokens.issue(Token.of(text, account, name, new Token.Grant(role, false, ""), now));
         });
         String fingerprint = opened.fingerprint().hex();
         return new UserInvitation(

@@ -79,6 +79,6 @@ final class Lockout {
         return store.accounts("").stream()
                 .flatMap(account -> store.tokens(account).stream())
                 .anyMatch(token ->
-                        token.grant().role() == Role.ADMIN && !revoked.test(token) && store.isActive(token, now));
+                        token.grant().role() == Role.ADMIN && !revoked.test(token) && store.tokens.isValid(token, now));
     }
 }

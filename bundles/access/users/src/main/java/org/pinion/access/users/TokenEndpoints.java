@@ -65,22 +65,14 @@ final class TokenEndpoints {
             ApiSchema.choice(Arrays.stream(Role.values()).map(Role::text).toArray(String[]::new));
 
     private final UserStore store;
-    private final RevocationNotices notices;
     private final LastUsesJob lastUses;
     private final BooleanSupplier inUse;
     private final Parts parts;
     private final Lockout lockout;
     private final InstantSource clock;
 
-    TokenEndpoints(
-            UserStore store,
-            RevocationNotices notices,
-            LastUsesJob lastUses,
-            BooleanSupplier inUse,
-            Parts parts,
-            InstantSource clock) {
+    TokenEndpoints(UserStore store, LastUsesJob lastUses, BooleanSupplier inUse, Parts parts, InstantSource clock) {
         this.store = store;
-        this.notices = notices;
         this.lastUses = lastUses;
         this.inUse = inUse;
         this.parts = parts;
@@ -213,7 +205,7 @@ users with the role own create tokens too, which permit no more than the one in 
                 + (isFirst ? Lockout.confirmFirstToken(call, grant.role()) : "")
                 + (parent == null ? "" : parent.hint());
         UserToken shown = describe(token);
-        store.add(token);
+        store.tokens.issue(token);
         return new NewUserToken(
                 shown.id(),
                 name,
@@ -251,7 +243,8 @@ users with the role own create tokens too, which permit no more than the one in 
                     "the name " + name + " looks like the ID of a token; choose another one");
         }
         Instant now = clock.instant();
-        if (store.tokens(account).stream().anyMatch(other -> other.name().equals(name) && store.isActive(other, now))) {
+        if (store.tokens(account).stream()
+                .anyMatch(other -> other.name().equals(name) && store.tokens.isValid(other, now))) {
             throw new HttpStatusException(
                     409,
                     account.user() + " already has a token named " + name
@@ -297,7 +290,7 @@ users with the role own create tokens too, which permit no more than the one in 
         boolean all = call.flag("all");
         Iterator<Token> tokens = visibleTokens(caller, call.text("user")).iterator();
         return Cursor.of(() -> tokens)
-                .filter(token -> all || !store.isRevoked(token))
+                .filter(token -> all || !store.tokens.isRevoked(token))
                 .map(this::describe);
     }
 
@@ -325,19 +318,19 @@ users with the role own create tokens too, which permit no more than the one in 
                     "a token with the role " + caller.role().text() + " can revoke only itself");
         }
         String what = "token " + token.name() + " of " + token.account().user();
-        if (store.isRevoked(token)) {
-            notices.send(UserStore.revocationKey(token));
-            return new CommandResult(what + " was already revoked");
+        if (store.tokens.isRevoked(token)) {
+            return new CommandResult(
+                    store.tokens.revoke(token.id()).orElseThrow().message(what + " was already revoked"));
         }
         lockout.check(call, token::equals);
         Instant now = clock.instant();
         long derived = store.derivedFrom(token).stream()
-                .filter(one -> store.isActive(one, now))
+                .filter(one -> store.tokens.isValid(one, now))
                 .count();
-        store.revoke(token, now);
-        notices.send(UserStore.revocationKey(token));
-        return new CommandResult(
-                what + " was revoked" + (derived == 0 ? "" : ", and " + derived + " that it had created"));
+        return new CommandResult(store.tokens
+                .revoke(token.id())
+                .orElseThrow()
+                .message(what + " was revoked" + (derived == 0 ? "" : ", and " + derived + " that it had created")));
     }
 
     /** Of several tokens with one name, an active one comes before an expired one, and that before a revoked one. */
@@ -353,7 +346,7 @@ users with the role own create tokens too, which permit no more than the one in 
                 .filter(token -> token.name().equals(name) || token.id().equals(name))
                 .toList();
         List<Token> unrevoked =
-                named.stream().filter(token -> !store.isRevoked(token)).toList();
+                named.stream().filter(token -> !store.tokens.isRevoked(token)).toList();
         List<Token> active =
                 unrevoked.stream().filter(token -> !token.isExpired(now)).toList();
         if (active.size() > 1) {
@@ -388,7 +381,7 @@ users with the role own create tokens too, which permit no more than the one in 
                 grant.role().text(),
                 grant.allPins(),
                 grant.publish().isEmpty() ? null : grant.publish(),
-                store.isRevoked(token) ? "revoked" : token.isExpired(clock.instant()) ? "expired" : "active",
+                store.tokens.isRevoked(token) ? "revoked" : token.isExpired(clock.instant()) ? "expired" : "active",
                 token.created(),
                 token.expires(),
                 lastUses.of(token.id())

@@ -23,7 +23,7 @@ import org.pinion.toolkit.internal.SiteNames;
 
 /** The token with which a user creates another, and the limits that it sets. Any thread. */
 record TokenParent(Token token) {
-    /** The records of tokens are never deleted, so revoked and expired ones count too. */
+    /** Revoked and expired tokens count too, until they are pruned. */
     static final int MAX_DERIVED = 1_000;
 
     /** The caller's token, or 403 if it cannot create a token for that user. Blocks on the disk. */

@@ -19,13 +19,17 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.CredentialTerms;
+import org.pinion.toolkit.credential.Credentials;
+import org.pinion.toolkit.credential.FoundCredential;
 
-/** Checks the text of a token. A cached token costs one hash and no read. Any thread; a miss blocks on the disk. */
+/** Checks the text of a token. A cached token costs one hash and no read. Any thread; a miss blocks, as {@link Credentials#find} does. */
 final class TokenVerifier {
     /** A token's last use is written when the recorded one is older than this. */
     static final Duration USE_PRECISION = Duration.ofHours(1);
@@ -35,7 +39,6 @@ final class TokenVerifier {
 
     private final UserStore store;
     private final InitialToken initial;
-    private final RevocationNotices notices;
     private final LastUsesJob lastUses;
     private final InstantSource clock;
 
@@ -49,24 +52,18 @@ final class TokenVerifier {
         final boolean revoked;
         volatile Instant nextUseReport;
 
-        Verified(Token token, boolean revoked, Instant nextUseReport) {
+        Verified(Token token, CredentialTerms terms, boolean revoked, Instant nextUseReport) {
             this.token = token;
-            this.caller = token.caller();
+            this.caller = terms.attachTo(token.caller());
             this.hash = HexFormat.of().parseHex(token.hash());
             this.revoked = revoked;
             this.nextUseReport = nextUseReport;
         }
     }
 
-    TokenVerifier(
-            UserStore store,
-            InitialToken initial,
-            RevocationNotices notices,
-            LastUsesJob lastUses,
-            InstantSource clock) {
+    TokenVerifier(UserStore store, InitialToken initial, LastUsesJob lastUses, InstantSource clock) {
         this.store = store;
         this.initial = initial;
-        this.notices = notices;
         this.lastUses = lastUses;
         this.clock = clock;
     }
@@ -74,7 +71,7 @@ final class TokenVerifier {
     /**
      * Returns the caller of a valid token. Only somebody who has the secret learns why a known token is refused.
      *
-     * @throws ClusterException {@code UNAUTHORIZED}, or {@code UNAVAILABLE} while the records cannot be read
+     * @throws ClusterException {@code UNAUTHORIZED}, or {@code UNAVAILABLE} while the records cannot be read or the revocations are unknown
      */
     Caller verify(String text) {
         if (!hasId(text)) {
@@ -110,7 +107,8 @@ final class TokenVerifier {
 
     /** Whether the ID of a text belongs to a token, valid or not. */
     boolean knows(String text) {
-        return lookUp(TokenText.id(text)) != null;
+        String id = TokenText.id(text);
+        return isCached(text) || initial(id).isPresent() || store.token(id).isPresent();
     }
 
     private static boolean hasId(String text) {
@@ -128,23 +126,55 @@ final class TokenVerifier {
         if (known != null) {
             return known;
         }
-        // Tokens are listed by user, so one without its user's record would work unseen.
-        Token token = store.token(id)
-                .filter(found -> store.wasAdded(found.account()))
-                .or(() -> initial.get().filter(own -> own.id().equals(id)))
-                .orElse(null);
-        if (token == null) {
-            return null;
+        boolean mayCache = store.tokens.knowsRevocations();
+        known = initial(id).map(this::readInitial).or(() -> read(id)).orElse(null);
+        if (known != null && mayCache) {
+            if (current.size() >= MAX_CACHED) {
+                current.clear();
+            }
+            current.put(id, known);
         }
-        known = new Verified(
-                token,
-                notices.isRevoked(token) || store.isRevoked(token),
-                lastUses.of(id).orElse(Instant.EPOCH).plus(USE_PRECISION));
-        if (current.size() >= MAX_CACHED) {
-            current.clear();
-        }
-        current.put(id, known);
         return known;
+    }
+
+    private Optional<Token> initial(String id) {
+        return initial.get().filter(own -> own.id().equals(id));
+    }
+
+    private Optional<Verified> read(String id) {
+        return TokenText.isId(id)
+                ? store.tokens.find(id).map(found -> verified(found.row(), found.isRevoked()))
+                : Optional.empty();
+    }
+
+    /**
+     * The token in this peer's configuration works before it is recorded. It also works without a majority, as a password there does, so that
+     * the operator of the last peer can remove the lost ones.
+     */
+    private Verified readInitial(Token token) {
+        boolean revoked = false;
+        try {
+            revoked = !store.tokens.knowsRevocations()
+                    && store.tokens
+                            .find(token.id())
+                            .filter(FoundCredential::isRevoked)
+                            .isPresent();
+        } catch (ClusterException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+        }
+        return verified(
+                token,
+                revoked || !store.tokens.isStillValid(store.tokens.terms(token).attachTo(token.caller())));
+    }
+
+    private Verified verified(Token token, boolean revoked) {
+        return new Verified(
+                token,
+                store.tokens.terms(token),
+                revoked,
+                lastUses.of(token.id()).orElse(Instant.EPOCH).plus(USE_PRECISION));
     }
 
     private static ClusterException refused(String reason) {

@@ -30,6 +30,7 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.credential.RevocationResult;
 
 /** The endpoints and commands for users. All of them are for administrators. */
 final class UserEndpoints {
@@ -38,13 +39,11 @@ final class UserEndpoints {
     private static final String REUSE_NAME = "reuse-name";
 
     private final UserStore store;
-    private final RevocationNotices notices;
     private final Lockout lockout;
     private final InstantSource clock;
 
-    UserEndpoints(UserStore store, RevocationNotices notices, InstantSource clock) {
+    UserEndpoints(UserStore store, InstantSource clock) {
         this.store = store;
-        this.notices = notices;
         this.lockout = new Lockout(store, clock);
         this.clock = clock;
     }
@@ -141,10 +140,9 @@ create further tokens, undo their unpins and publish names of their own.
         Account account = require(store, call.text("name"));
         lockout.check(call, token -> token.account().equals(account));
         String user = account.user();
-        store.remove(account, clock.instant());
-        notices.send(UserStore.revocationKey(account));
+        RevocationResult result = store.remove(account, clock.instant());
         return new RemovedUser(
-                "user " + user + " was removed, and their tokens are revoked",
+                result.message("user " + user + " was removed, and their tokens are revoked"),
                 "Their content stays pinned. \"requests ls --user " + user + "\" lists it, and \"requests rm " + user
                         + "\" gives it up. Names that end in @" + user + " stay published until \"names rm\".");
     }
@@ -155,7 +153,7 @@ create further tokens, undo their unpins and publish names of their own.
                 account.user(),
                 store.addedAt(account).orElse(null),
                 store.tokens(account).stream()
-                        .filter(token -> store.isActive(token, now))
+                        .filter(token -> store.tokens.isValid(token, now))
                         .count());
     }
 }

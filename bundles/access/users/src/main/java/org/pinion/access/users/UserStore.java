@@ -13,6 +13,8 @@
  */
 package org.pinion.access.users;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -20,72 +22,64 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.pinion.spi.access.Users;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.Credential;
+import org.pinion.toolkit.credential.CredentialKind;
+import org.pinion.toolkit.credential.Credentials;
+import org.pinion.toolkit.credential.RevocationResult;
+import org.pinion.toolkit.internal.CredentialWrites;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
-/**
- * Users, tokens and revocations in the cluster records. Records are only ever added, except for the time of a token's last use,
- * and a revocation is a record of its own. No order of concurrent writes, and no import of older records, can therefore undo
- * one. Any thread; reads and writes block.
- */
+/** Users and their tokens in the cluster records. A removal is a record of its own, like a revocation. Any thread; reads and writes block. */
 final class UserStore {
     private static final String TIME = "time";
-    private static final String TOKEN_PREFIX = "token/";
+    private static final RowCodec<Instant> TIMES = RowCodec.of(
+            time -> RecordFields.encode(
+                    Map.of(TIME, time.truncatedTo(ChronoUnit.SECONDS).toString())),
+            (key, value) -> Instant.parse(RecordFields.decode(value).getOrDefault(TIME, "")));
+
+    /** So long an expired token is listed, and its holder is told that it has expired. */
+    private static final Duration RETENTION = Duration.ofDays(30);
 
     /** By {@link Account#key}. Only the presence of a key counts. */
-    private static final Table<Instant> USERS = times("users");
-
-    /** By the token's ID. An unreadable one grants nothing. */
-    private static final Table<Token> TOKENS = Table.of("tokens", RowCodec.of(Token::encode, Token::decode))
-            .holdingCredentials()
-            .skipUnreadable();
-
-    /** By {@code token/ID} or {@code user/ACCOUNT}. Only the presence of a key counts. */
-    private static final Table<Instant> REVOCATIONS =
-            times(Users.REVOCATIONS_TABLE).withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true));
+    private static final Table<Instant> USERS = Table.of(Users.TABLE, TIMES).skipUnreadable();
 
     /** By the token's ID. */
-    private static final Table<Instant> LAST_USES =
-            times("token-uses").withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false));
+    private static final Table<Instant> LAST_USES = Table.of("token-uses", TIMES)
+            .skipUnreadable()
+            .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false));
+
+    /** An unreadable token grants nothing. The revocations share their table with the removals of users. */
+    private static final CredentialKind<Token> TOKENS = CredentialKind.of(
+                    Table.of("tokens", RowCodec.of(Token::encode, Token::decode))
+                            .holdingCredentials()
+                            .skipUnreadable(),
+                    Users.REVOCATIONS_TABLE,
+                    token -> new Credential(token.id(), token.account().owner(), token.expires(), token.parent()))
+            .withRevocationFormat("token/", UserStore::revocationValue)
+            .withRetention(RETENTION)
+            .keepingLastRow()
+            .alsoPruning(LAST_USES);
 
     private final TableRows<Instant> users;
-    final TableRows<Token> tokens;
-    final TableRows<Instant> revocations;
+    private final CredentialWrites removals;
+    final Credentials<Token> tokens;
     final TableRows<Instant> lastUses;
 
-    UserStore(Parts parts) {
+    UserStore(Parts parts, Executors executors) {
         users = USERS.open(parts);
-        tokens = TOKENS.open(parts);
-        revocations = REVOCATIONS.open(parts);
+        removals = new CredentialWrites(Users.REVOCATIONS_TABLE, parts);
+        tokens = TOKENS.open(parts, executors);
         lastUses = LAST_USES.open(parts);
     }
 
-    private static Table<Instant> times(String name) {
-        RowCodec<Instant> codec = RowCodec.of(
-                time -> RecordFields.encode(
-                        Map.of(TIME, time.truncatedTo(ChronoUnit.SECONDS).toString())),
-                (key, value) -> Instant.parse(RecordFields.decode(value).getOrDefault(TIME, "")));
-        return Table.of(name, codec).skipUnreadable();
-    }
-
-    static String revocationKey(Token token) {
-        return TOKEN_PREFIX + token.id();
-    }
-
-    /** The keys of the revocations that end a token: its own, its user's and its parent's. */
-    static Stream<String> endingKeys(Token token) {
-        return Stream.concat(
-                Stream.of(revocationKey(token), revocationKey(token.account())),
-                Stream.ofNullable(token.parent()).map(TOKEN_PREFIX::concat));
-    }
-
-    static String revocationKey(Account account) {
-        return "user/" + account.key();
+    private static String revocationValue(Instant now) {
+        return new String(TIMES.encode(now), StandardCharsets.UTF_8);
     }
 
     /** The account that a name has now, or would get if it were added. */
@@ -114,7 +108,7 @@ final class UserStore {
     }
 
     boolean isRemoved(Account account) {
-        return revocations.contains(revocationKey(account));
+        return removals.revocations().contains(account.owner().removal().key());
     }
 
     /** The accounts of one user, or of all if the name is empty, in the order of the names. Removed ones are included. */
@@ -130,19 +124,19 @@ final class UserStore {
         users.put(account.key(), now);
     }
 
-    /** One write also revokes all tokens of the account, including those that this peer has not received yet. */
-    void remove(Account account, Instant now) {
-        revocations.put(revocationKey(account), now);
+    /** One write also ends all credentials of the account, including those that this peer has not received yet. */
+    RevocationResult remove(Account account, Instant now) {
+        return new RevocationResult(removals.revoke(account.owner().removal().key(), revocationValue(now), List.of()));
     }
 
     Optional<Token> token(String id) {
-        return TokenText.isId(id) ? tokens.get(id) : Optional.empty();
+        return TokenText.isId(id) ? tokens.rows().get(id) : Optional.empty();
     }
 
     /** All tokens of an account, in the order of their names. */
     List<Token> tokens(Account account) {
         List<Token> owned = new ArrayList<>();
-        tokens.scan(TokenText.idPrefix(account.user()))
+        tokens.list(TokenText.idPrefix(account.user()))
                 .filter(token -> token.account().equals(account))
                 .forEach(owned::add);
         owned.sort(Comparator.comparing(Token::name).thenComparing(Token::created));
@@ -154,21 +148,5 @@ final class UserStore {
         return tokens(parent.account()).stream()
                 .filter(token -> parent.id().equals(token.parent()))
                 .toList();
-    }
-
-    boolean isRevoked(Token token) {
-        return endingKeys(token).anyMatch(revocations::contains);
-    }
-
-    boolean isActive(Token token, Instant now) {
-        return !token.isExpired(now) && !isRevoked(token);
-    }
-
-    void add(Token token) {
-        tokens.put(token.id(), token);
-    }
-
-    void revoke(Token token, Instant now) {
-        revocations.put(revocationKey(token), now);
     }
 }

@@ -31,8 +31,9 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.RevocationNotices;
 
-/** Authenticates the cluster's own tokens, and serves the endpoints for users and tokens. */
+/** Authenticates the cluster's own tokens, serves the endpoints for users and tokens, and receives the notices of all revocations. */
 @Component(
         name = UsersComponent.NAME,
         service = {Authenticator.class, Users.class, EndpointProvider.class},
@@ -45,7 +46,6 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     private final UserStore store;
     private final InitialToken initial;
     private final LastUsesJob lastUses;
-    private final RevocationNotices notices;
     private final TokenVerifier verifier;
     private final FirstTokenJob firstToken;
 
@@ -54,16 +54,13 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
     public UsersComponent(BundleContext context, @Reference Executors executors) {
         parts = new Parts(context);
         clock = executors.clock();
-        store = new UserStore(parts);
+        store = new UserStore(parts, executors);
         lastUses = new LastUsesJob(store.lastUses, parts, executors);
-        notices = new RevocationNotices(parts);
+        parts.provide(RevocationNotices.class, new RevocationNotices(parts));
         initial = new InitialToken(store, parts, executors);
-        verifier = new TokenVerifier(store, initial, notices, lastUses, clock);
-        notices.listen(verifier::invalidate);
-        store.tokens.storage().listen(verifier::invalidate);
-        store.tokens.listen(id -> verifier.invalidate());
-        store.revocations.listen(key -> verifier.invalidate());
-        firstToken = new FirstTokenJob(store.tokens, context, parts, executors);
+        verifier = new TokenVerifier(store, initial, lastUses, clock);
+        store.tokens.listen(verifier::invalidate);
+        firstToken = new FirstTokenJob(store.tokens.rows(), context, parts, executors);
     }
 
     @Modified
@@ -117,8 +114,8 @@ public final class UsersComponent implements Authenticator, Users, EndpointProvi
 
     @Override
     public List<Endpoint> endpoints() {
-        List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, notices, clock).endpoints());
-        all.addAll(new TokenEndpoints(store, notices, lastUses, this::isInUse, parts, clock).endpoints());
+        List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, clock).endpoints());
+        all.addAll(new TokenEndpoints(store, lastUses, this::isInUse, parts, clock).endpoints());
         all.addAll(new InviteEndpoint(store, new RemoteListener(parts), this::isInUse, clock).endpoints());
         return all;
     }

@@ -37,6 +37,7 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordListener;
 
 /** The component of one peer, with its own copy of the records. */
@@ -52,6 +53,7 @@ final class UsersPeer {
 
     UsersPeer() {
         services.put(ClusterRecords.class, records);
+        services.put(RecordCommits.class, records);
         component = start();
         records.listen(this::announce);
     }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.users.CallerIdentity;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.CredentialTerms;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -61,7 +62,7 @@ final class WhoAmI {
                 caller.role().text(),
                 caller.credential(),
                 caller.seesAllPins(),
-                new TreeMap<>(caller.attributes()),
+                new TreeMap<>(CredentialTerms.otherAttributes(caller)),
                 may);
     }
 }

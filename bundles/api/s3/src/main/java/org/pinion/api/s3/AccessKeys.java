@@ -15,7 +15,6 @@ package org.pinion.api.s3;
 
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -24,12 +23,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.pinion.buckets.api.Buckets;
-import org.pinion.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
@@ -37,13 +33,16 @@ import org.pinion.spi.access.Role;
 import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.access.Users;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.RecordQuorum;
+import org.pinion.toolkit.credential.Credential;
+import org.pinion.toolkit.credential.CredentialKind;
+import org.pinion.toolkit.credential.CredentialOwner;
+import org.pinion.toolkit.credential.Credentials;
+import org.pinion.toolkit.credential.FoundCredential;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
-import org.pinion.toolkit.table.TablePolicy;
-import org.pinion.toolkit.table.TableRows;
 
 /** The access keys of the cluster. A signature can be checked only with the secret itself, so it is stored sealed. Thread-safe; blocks. */
 public final class AccessKeys implements SealedValues {
@@ -53,11 +52,18 @@ public final class AccessKeys implements SealedValues {
     private static final int SECRET_BYTES = 20;
     private static final int MAX_KEYS = 10_000;
 
-    private final TableRows<Row> keys;
-    private final TableRows<String> revocations;
+    private static final CredentialKind<Row> KIND = CredentialKind.of(
+                    Table.of(TABLE, RowCodec.json(Row.class)).holdingSealedValues(),
+                    "access-key-revocations",
+                    row -> new Credential(
+                            row.id,
+                            row.user.isEmpty() ? null : new CredentialOwner(row.user, row.generation, false),
+                            null))
+            .deletingRevokedRows();
+
+    private final Credentials<Row> keys;
     private final Part<Sealer> sealer;
     private final Part<Users> users;
-    private final Part<RecordQuorum> quorum;
     private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
 
@@ -89,25 +95,23 @@ public final class AccessKeys implements SealedValues {
         }
     }
 
-    record Key(Row row, String secret) {
+    record Key(Row row, String secret, Caller caller) {
         @Override
         public String toString() {
             return row.id;
         }
     }
 
-    AccessKeys(Parts parts, InstantSource clock) {
-        this.clock = clock;
-        keys = Table.of(TABLE, RowCodec.json(Row.class)).holdingSealedValues().open(parts);
-        revocations = Table.of("access-key-revocations", RowCodec.TEXT)
-                .withPolicy(new TablePolicy(TablePolicy.Restore.WITHDRAWAL, true))
-                .open(parts);
+    AccessKeys(Parts parts, Executors executors) {
+        clock = executors.clock();
+        keys = KIND.open(parts, executors);
         sealer = parts.of(Sealer.class);
         users = parts.of(Users.class);
-        quorum = parts.of(RecordQuorum.class);
     }
 
     Key create(String user, Role role, List<String> buckets) {
+        // Read first: after a removal during this request, the key must not belong to the name's next user.
+        int generation = user.isEmpty() ? 0 : users.get().generation(user);
         if (!user.isEmpty() && !users.get().exists(user)) {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND, "there is no user " + user + "; add one with \"users add\"");
@@ -119,21 +123,15 @@ public final class AccessKeys implements SealedValues {
         }
         String id = "PK" + randomHex(ID_BYTES).toUpperCase(Locale.ROOT);
         String secret = randomHex(SECRET_BYTES);
-        int generation = user.isEmpty() ? 0 : users.get().generation(user);
         Row row = new Row(id, user, generation, role.text(), buckets, clock.instant(), seal(id, secret));
-        keys.put(id, row);
-        await(RecordQuorum::replicate);
-        return new Key(row, secret);
+        keys.issue(row);
+        return new Key(row, secret, keys.terms(row).attachTo(row.caller()));
     }
 
     private String randomHex(int count) {
         byte[] bytes = new byte[count];
         random.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
-    }
-
-    private void await(Function<RecordQuorum, CompletionStage<Void>> step) {
-        Waits.await(quorum.call(step), Duration.ofSeconds(30), "reaching a majority");
     }
 
     private String seal(String id, String secret) {
@@ -160,45 +158,36 @@ public final class AccessKeys implements SealedValues {
     }
 
     List<Row> list() {
-        return keys.scan("").filter(this::isValid).take(MAX_KEYS);
+        return keys.list("").filter(row -> !keys.isRevoked(row)).take(MAX_KEYS);
     }
 
-    private boolean isValid(Row row) {
-        return !revocations.contains(row.id)
-                && (row.user.isEmpty() || users.get().generation(row.user) == row.generation);
+    boolean isStillValid(Caller caller) {
+        return keys.isStillValid(caller);
     }
 
-    /** A key that is valid by this peer's records. */
-    Optional<Row> find(String id) {
-        return ID.matcher(id).matches() ? keys.get(id).filter(this::isValid) : Optional.empty();
-    }
-
-    /** A key with its secret. One that has just been made at another peer is found too. */
+    /** A valid key with its secret. One that this peer has not stored is found too. */
     Key require(String id) {
-        Optional<Row> known = find(id);
-        if (known.isEmpty() && ID.matcher(id).matches() && !keys.contains(id) && !revocations.contains(id)) {
-            await(RecordQuorum::catchUp);
-        }
-        Row row = known.or(() -> find(id))
+        FoundCredential<Row> found = Optional.of(id)
+                .filter(ID.asMatchPredicate())
+                .flatMap(keys::find)
+                .filter(key -> !key.isRevoked())
                 .orElseThrow(() -> new S3Exception(
                         403, "InvalidAccessKeyId", "the access key does not exist, or has been revoked"));
-        return new Key(
-                row,
-                secretOf(row)
-                        .orElseThrow(
-                                () -> new ClusterException(
-                                        ErrorCode.UNAVAILABLE,
-                                        "this peer lacks the sealing secret of the access key; try again, and see its problems")));
+        String secret = secretOf(found.row())
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "this peer lacks the sealing secret of the access key; try again, and see its problems"));
+        return new Key(found.row(), secret, found.authorize(found.row().caller(), clock.instant()));
     }
 
-    /** It needs no majority, so that a key can be revoked at whichever peers are left. */
-    void revoke(String id) {
-        if (!ID.matcher(id).matches() || !(keys.contains(id) || revocations.contains(id))) {
-            throw new ClusterException(
-                    ErrorCode.NOT_FOUND, "there is no access key " + id + "; \"access-keys ls\" lists them");
-        }
-        revocations.put(id, "");
-        keys.delete(id);
+    /** Returns the message for the administrator. */
+    String revoke(String id) {
+        return Optional.of(id)
+                .filter(ID.asMatchPredicate())
+                .flatMap(keys::revoke)
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_FOUND, "there is no access key " + id + "; \"access-keys ls\" lists them"))
+                .message("revoked the access key " + id);
     }
 
     @Override
@@ -209,18 +198,19 @@ public final class AccessKeys implements SealedValues {
     @Override
     public int reseal() {
         int left = 0;
-        for (Row row : keys.scan("").take(Integer.MAX_VALUE)) {
+        for (Row row : keys.rows().scan("").take(Integer.MAX_VALUE)) {
             Optional<String> secret = open(row);
-            secret.ifPresent(plain -> keys.put(
-                    row.id,
-                    new Row(
+            secret.ifPresent(plain -> keys.rows()
+                    .put(
                             row.id,
-                            row.user,
-                            row.generation,
-                            row.role,
-                            row.buckets,
-                            row.created,
-                            seal(row.id, plain))));
+                            new Row(
+                                    row.id,
+                                    row.user,
+                                    row.generation,
+                                    row.role,
+                                    row.buckets,
+                                    row.created,
+                                    seal(row.id, plain))));
             left += secret.isEmpty() ? 1 : 0;
         }
         return left;

@@ -42,7 +42,7 @@ public final class AccessKeysComponent implements EndpointProvider {
     @Activate
     public AccessKeysComponent(BundleContext context, @Reference Secrets secrets, @Reference Executors executors) {
         parts = new Parts(context);
-        AccessKeys keys = new AccessKeys(parts, executors.clock());
+        AccessKeys keys = new AccessKeys(parts, executors);
         endpoints = new S3Endpoints(keys, new S3Setup(secrets.peerId(), parts));
         parts.provide(AccessKeys.class, keys);
         parts.provide(SealedValues.class, keys);

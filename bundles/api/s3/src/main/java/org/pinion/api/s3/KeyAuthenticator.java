@@ -29,16 +29,14 @@ record KeyAuthenticator(Part<AccessKeys> keys, InstantSource clock) implements A
         return Signature.of(request).map(signature -> {
             AccessKeys.Key key = keys.get().require(signature.keyId());
             signature.verify(request, key.secret(), clock.instant());
-            return key.row().caller();
+            return key.caller();
         });
     }
 
     /** A long transfer outlasts its signature, but not its key. */
     @Override
     public Optional<Caller> recheck(Exchange.Request http, Caller caller) {
-        return Signature.of(S3Request.of(http, List.of()))
-                .flatMap(signature -> keys.get().find(signature.keyId()))
-                .map(AccessKeys.Row::caller);
+        return Optional.of(caller).filter(keys.get()::isStillValid);
     }
 
     @Override

@@ -111,10 +111,7 @@ record S3Endpoints(AccessKeys keys, S3Setup setup) {
                         .command(EndpointCommand.of("access-keys rm", "id")
                                 .example("{} PK0123456789ABCDEF01", "revokes the key")
                                 .shownAs("{message}"))
-                        .jsonOf((self, call) -> {
-                            self.keys.revoke(call.text("id"));
-                            return new CommandResult("revoked the access key " + call.text("id"));
-                        }));
+                        .jsonOf((self, call) -> new CommandResult(self.keys.revoke(call.text("id")))));
     }
 
     private NewAccessKey setUp(EndpointCall call) {

@@ -11,11 +11,16 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.access.users;
+package org.pinion.toolkit.internal;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.pinion.common.BoundedMap;
+import org.pinion.spi.access.CredentialTerms;
+import org.pinion.spi.access.Users;
+import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
@@ -24,10 +29,10 @@ import org.pinion.toolkit.query.Query;
 
 /**
  * Sends each stored revocation directly to the live trusted peers, which keep it in memory. A peer that cannot store the record,
- * because its disk is full or failing, thereby still refuses the token. A notice is sent once; if it is lost, the record
- * takes effect when it arrives. Any thread; never blocks.
+ * because its disk is full or failing, thereby still refuses the credential. If a notice is lost, the record
+ * takes effect when it arrives. The users bundle provides it for all kinds of credentials. Any thread; never blocks.
  */
-final class RevocationNotices {
+public final class RevocationNotices {
     private static final Query<Notice, Query.Empty> REVOKED =
             new Query<>("users.revoked", Notice.class, Query.Empty.class, Duration.ofSeconds(10));
 
@@ -37,38 +42,49 @@ final class RevocationNotices {
     private final Part<PeerNames> peers;
     private final Queries queries;
     private final Set<String> received = BoundedMap.newSet(MAX_NOTICES);
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     private record Notice(String key) {}
 
-    RevocationNotices(Parts parts) {
+    /** Receives notices until the parts are closed. */
+    public RevocationNotices(Parts parts) {
         peers = parts.of(PeerNames.class);
         queries = new Queries(parts);
+        queries.answer(REVOKED, (caller, notice) -> {
+            if (add(notice.key())) {
+                listeners.forEach(Runnable::run);
+            }
+            return Query.EMPTY;
+        });
     }
 
-    /** Sends the key of a record in {@link UserStore#revocations}. The record must be durable, because a notice cannot be undone. */
-    void send(String key) {
+    /** Sends the name of a revocation. Its record must be durable, because a notice cannot be undone. */
+    void send(CredentialTerms.Revocation revocation) {
         peers.call(members -> queries.sendEach(
                 members.live().stream()
                         .filter(PeerNames.Member::writes)
                         .map(PeerNames.Member::peer)
                         .toList(),
                 REVOKED,
-                peer -> new Notice(key)));
+                peer -> new Notice(name(revocation))));
     }
 
-    /** Whether a peer has reported the revocation of the token or its parent, or the removal of its user. */
-    synchronized boolean isRevoked(Token token) {
-        return UserStore.endingKeys(token).anyMatch(received::contains);
+    /** Whether a peer has reported a revocation. */
+    public synchronized boolean wasReceived(CredentialTerms.Revocation revocation) {
+        return !received.isEmpty() && received.contains(name(revocation));
     }
 
-    /** Starts to receive notices. {@code onReceive} runs after each new one. */
-    void listen(Runnable onReceive) {
-        queries.answer(REVOKED, (caller, notice) -> {
-            if (add(notice.key())) {
-                onReceive.run();
-            }
-            return Query.EMPTY;
-        });
+    /** Release 0.3.0 knows only the table of tokens and users, and expects its keys as they are. */
+    private static String name(CredentialTerms.Revocation revocation) {
+        return revocation.table().equals(Users.REVOCATIONS_TABLE)
+                ? revocation.key()
+                : revocation.table() + ":" + revocation.key();
+    }
+
+    /** Runs a listener, which must not block, after each new notice, until the result is cancelled. */
+    public Cancellable onReceive(Runnable listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
     }
 
     private synchronized boolean add(String key) {

@@ -1,0 +1,27 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.api.s3;
+
+import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.spi.access.Caller;
+
+/** Opens the access keys to the simulator, which has no HTTP. */
+public final class SimulatedKeys {
+    private SimulatedKeys() {}
+
+    /** The caller of a correctly signed request. */
+    public static Caller authenticate(SimulatedPeer peer, String id) {
+        return peer.get(AccessKeys.class).require(id).caller();
+    }
+}
