@@ -37,7 +37,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.job.Dormant;
 
-/** Creates, lists and revokes share links. Every role may, because a link grants no more than its user can read and pass on. */
+/** Creates, lists and revokes share links. Every role may, because a user shares only their own content. */
 final class LinkEndpoints {
     private static final String EXPIRE_IN = "expire-in";
 

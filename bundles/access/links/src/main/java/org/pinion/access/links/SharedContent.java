@@ -13,7 +13,9 @@
  */
 package org.pinion.access.links;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
@@ -22,13 +24,14 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.ShareLinks;
 
-/** Finds the content that a caller wants to share, and refuses what the caller may not read by name. Any thread; blocks. */
+/** Finds the content that a caller wants to share, and refuses that of others below the role manage. Any thread; blocks. */
 final class SharedContent {
     private static final int MAX_LABEL_CHARS = 100;
     private static final int MAX_SOURCE_CHARS = 1024;
@@ -45,6 +48,31 @@ final class SharedContent {
 
     /** What a link to a reference would grant. */
     ShareLinks.Grant find(String reference, Caller caller) {
+        if (caller.role().includes(Role.MANAGE) || !caller.seesAllPins()) {
+            return findVisible(reference, caller);
+        }
+        // Reading the list of all pins is no right to hand out their content.
+        Map<String, String> attributes = new HashMap<>(caller.attributes());
+        attributes.remove(Caller.ALL_PINS);
+        try {
+            return findVisible(
+                    reference,
+                    new Caller(caller.kind(), caller.user(), caller.role(), caller.credential(), attributes));
+        } catch (ClusterException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            // This fails too unless the content is somebody else's.
+            findVisible(reference, caller);
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    ContentReferences.quote(reference) + " is not yours, and only the role manage shares the content of"
+                            + " others; ask its owner for a link",
+                    e);
+        }
+    }
+
+    private ShareLinks.Grant findVisible(String reference, Caller caller) {
         ContentResolver.Resolved found = resolver.get().resolve(reference, caller);
         IpfsPath source = found.path();
         if (source.namespace() == IpfsPath.Namespace.IPNS) {
