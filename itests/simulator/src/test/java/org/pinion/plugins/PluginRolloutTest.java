@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -76,6 +77,8 @@ class PluginRolloutTest {
     private final List<Instant> times = new ArrayList<>();
     private final Set<Integer> declining = new HashSet<>();
 
+    private Optional<byte[]> clusterSecret = Optional.of(new byte[32]);
+
     private void start(SimulatedCluster.Mode mode) {
         cluster = new SimulatedCluster(mode, 1);
         cluster.joining = mode == SimulatedCluster.Mode.CRDT;
@@ -107,7 +110,7 @@ class PluginRolloutTest {
         });
         var unused = new PluginsComponent(
                 services.context(),
-                stub(Secrets.class, Map.of("peerId", none -> peer.id)),
+                stub(Secrets.class, Map.of("peerId", none -> peer.id, "clusterSecret", none -> clusterSecret)),
                 peer.get(PeerFolder.class),
                 peer.process().executors());
     }
@@ -286,6 +289,17 @@ class PluginRolloutTest {
         assertThatThrownBy(() -> add(2, "1")).hasMessageContaining("follower");
         add(0, "1");
         assertThat(versions()).containsExactly("1", "", "");
+    }
+
+    @Test
+    void aRaftClusterThatAnyHostCanJoinRefusesWithAdviceForRaft() {
+        clusterSecret = Optional.empty();
+        start(SimulatedCluster.Mode.RAFT);
+
+        assertThatThrownBy(() -> add(0, "1"))
+                .hasMessageContaining("set cluster.secret")
+                .hasMessageNotContaining("crdt");
+        assertThat(installations).isEmpty();
     }
 
     @Test
