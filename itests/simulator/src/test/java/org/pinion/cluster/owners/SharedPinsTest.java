@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,10 +187,14 @@ class SharedPinsTest extends OwnersFixture {
         cluster.pinLog.hold(a);
         c.operator().pin(pin(X));
         c.operator().unpin(Y);
-        List.of(Y, X)
-                .forEach(cid ->
-                        await(a.get(ReplicaMover.class).replace(a.pin(cid).orElseThrow(), List.of(b.id))));
+        var moves = Stream.of(Y, X)
+                .map(cid -> a.get(ReplicaMover.class).replace(a.pin(cid).orElseThrow(), List.of(b.id)))
+                .toList();
+        // CRDT has written them after this time. Raft has rejected them, and waits for the entries that this peer
+        // lacks.
+        cluster.run(Duration.ofSeconds(5));
         cluster.pinLog.release();
+        moves.forEach(SimulatedCluster::await);
 
         assertGone(Y);
         assertThat(a.pin(X).orElseThrow().options().expireAt()).isNull();

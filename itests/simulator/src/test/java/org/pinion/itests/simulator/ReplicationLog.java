@@ -13,6 +13,7 @@
  */
 package org.pinion.itests.simulator;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -23,19 +24,36 @@ import java.util.stream.Stream;
 public final class ReplicationLog extends Replication {
     private final List<BiConsumer<SimulatedConsensus, SimulatedPeer>> changes = new ArrayList<>();
 
+    /** Under Raft, the entries instead of those changes. One without data changes the members. */
+    private final List<byte[]> entries = new ArrayList<>();
+
     ReplicationLog(SimulatedCluster cluster) {
         super(cluster);
     }
 
     public int size() {
-        return changes.size();
+        return changes.size() + entries.size();
     }
 
-    /** {@code author} has applied the change already; it is null under Raft, where every peer applies the log. The change gets its receiver and its source. */
-    void append(SimulatedPeer author, BiConsumer<SimulatedConsensus, SimulatedPeer> change) {
-        if (author != null) {
-            author.applied.set(changes.size());
+    /** Commits an entry of Raft, and returns its index. */
+    long append(byte[] entry) {
+        entries.add(entry);
+        deliver();
+        for (SimulatedPeer peer : cluster.peers) {
+            if (peer.isUp() && SimulatedRaftReplica.of(peer).isBlocked()) {
+                peer.process().schedule(cluster.latency(), SimulatedRaftReplica.of(peer)::lookAhead);
+            }
         }
+        return entries.size() - 1L;
+    }
+
+    ByteBuffer entry(long index) {
+        return ByteBuffer.wrap(entries.get((int) index));
+    }
+
+    /** Adds a node of the CRDT, which {@code author} has applied already. The change gets its receiver and its source. */
+    void append(SimulatedPeer author, BiConsumer<SimulatedConsensus, SimulatedPeer> change) {
+        author.applied.set(changes.size());
         changes.add(change);
         deliver();
     }
@@ -57,14 +75,14 @@ public final class ReplicationLog extends Replication {
     @Override
     void receive(SimulatedPeer peer) {
         int next = next(peer);
-        List<SimulatedPeer> sources =
-                sources(peer).filter(other -> other.applied.get(next)).toList();
-        changes.get(next)
-                .accept(
-                        peer.process().consensus,
-                        cluster.mode == SimulatedCluster.Mode.RAFT
-                                ? null
-                                : sources.get(cluster.loop.random.nextInt(sources.size())));
+        if (cluster.mode == SimulatedCluster.Mode.RAFT) {
+            SimulatedRaftReplica.of(peer).apply(next);
+        } else {
+            List<SimulatedPeer> sources =
+                    sources(peer).filter(other -> other.applied.get(next)).toList();
+            changes.get(next)
+                    .accept(peer.process().consensus, sources.get(cluster.loop.random.nextInt(sources.size())));
+        }
         peer.applied.set(next);
     }
 

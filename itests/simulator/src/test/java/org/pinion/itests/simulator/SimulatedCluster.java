@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -40,8 +39,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pinion.common.Waits;
-import org.pinion.ipld.dag.Utf8Order;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Folders;
 import org.pinion.spi.Pin;
@@ -97,12 +94,6 @@ public final class SimulatedCluster implements AutoCloseable {
 
     final EventLoop loop;
     final Path folder;
-
-    /** The pin set at the end of Raft's log. */
-    final Map<Cid, Pin> committed = new HashMap<>();
-
-    /** The tables and keys of the records at the end of Raft's log. */
-    final TreeSet<String> committedRecords = new TreeSet<>(Utf8Order.INSTANCE);
 
     /** The peers that have left Raft's configuration. */
     final Set<PeerId> removed = new HashSet<>();
@@ -177,8 +168,6 @@ public final class SimulatedCluster implements AutoCloseable {
                 throw new UncheckedIOException(e);
             }
         }
-        committed.clear();
-        pins.forEach(pin -> committed.put(pin.cid(), pin));
         peers.forEach(SimulatedPeer::start);
     }
 

@@ -13,23 +13,21 @@
  */
 package org.pinion.itests.simulator;
 
-import static org.pinion.itests.testkit.fakes.Stubs.stub;
-
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import org.pinion.common.Waits;
-import org.pinion.consensus.common.PinChange;
-import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.log.ConditionalCommand;
+import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.EntryChanges;
-import org.pinion.consensus.raft.storage.PinStorage;
-import org.pinion.consensus.raft.storage.RecordStorage;
+import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.RecordName;
+import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -40,70 +38,169 @@ import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.consensus.TrustInForce;
-import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.records.RecordCommit.Outcome;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.state.PinStateComponent;
 
-/** Raft as one ordered log. A write needs a quorum, and each peer applies the log with a lag of its own. */
+/**
+ * Raft as one ordered log, without elections and snapshots. A write needs a quorum, and each peer applies the log with a lag of its own. The
+ * entries, their conditions and their application are the real code, and the contract tests compare the rest with real Raft.
+ */
 final class SimulatedRaft extends SimulatedConsensus implements Quorum {
-    /** After this time a committed write succeeds although this peer has not applied it. */
+    /** The default of {@code network_timeout}. */
     private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
-    private final RecordStorage records;
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The pin set at the end of the log, against which the leader checks conditions. */
-    private final PinStorage leaders;
+    final SimulatedRaftReplica replica;
+
+    /** It is caught up once it has applied the entries that existed at its start. */
+    private final long lastIndexAtStart;
 
     SimulatedRaft(SimulatedProcess process, PinStateComponent state) {
         super(process, state);
-        records = new RecordStorage(new PinStorage(store(), state, state, codec), recordFeed);
-        PinState committed =
-                stub(PinState.class, Map.of("get", cid -> Optional.ofNullable(cluster.committed.get((Cid) cid[0]))));
-        leaders = new PinStorage(store(), committed, state, codec);
+        replica = new SimulatedRaftReplica(this);
+        lastIndexAtStart = lastIndex();
+    }
+
+    private long lastIndex() {
+        return cluster.pinLog.size() - 1L;
     }
 
     @Override
     CompletionStage<Void> log(Cid cid, Pin pin) {
-        Pin stored = pin == null ? null : codec.decode(codec.encode(pin));
-        CompletionStage<Void> applied = commit(other -> ((SimulatedRaft) other).apply(cid, stored));
-        cluster.committed.put(cid, stored);
-        return applied;
+        PinCommand change = new PinCommand(cid, pin == null ? null : codec.encode(pin));
+        return shown(append(new EntryChanges(List.of(change), List.of()).encode()));
     }
 
     @Override
-    CompletionStage<RecordCommit.Outcome> log(RecordCommit commit) {
-        List<RecordChange> changes = RecordChange.of(commit);
-        records.checkSpace(new EntryChanges(List.of(), changes));
-        if (!commit.conditions().stream().allMatch(this::holds)) {
-            return commit(other -> {}).thenApply(caughtUp -> RecordCommit.Outcome.REJECTED);
+    CompletionStage<Boolean> log(PinWrite write) {
+        ConditionalCommit request =
+                new ConditionalCommit(List.of(), List.of(ConditionalCommand.of(write, codec)), List.of());
+        return commitIfUnchanged(request, true);
+    }
+
+    @Override
+    CompletionStage<Outcome> log(RecordCommit commit) {
+        ConditionalCommit request = ConditionalCommit.of(commit, codec);
+        replica.records.checkSpace(request.entry());
+        return commitIfUnchanged(request, commit.durability() == RecordCommit.Durability.LOCAL)
+                .thenApply(accepted -> accepted ? Outcome.STORED_AT_MAJORITY : Outcome.REJECTED);
+    }
+
+    private CompletionStage<Boolean> commitIfUnchanged(ConditionalCommit request, boolean local) {
+        requireQuorum();
+        if (!holdsAtLeader(request)) {
+            long index = lastIndex();
+            return (local ? applied(index, APPLY_TIMEOUT) : readable(index)).thenApply(done -> false);
         }
-        CompletionStage<Void> applied = commit(other -> ((SimulatedRaft) other).apply(changes));
-        for (RecordChange change : changes) {
-            String name = change.table() + "/" + change.key();
-            if (change.value() == null) {
-                cluster.committedRecords.remove(name);
-            } else {
-                cluster.committedRecords.add(name);
+        long index = append(request.entry().encode());
+        return (local ? shown(index) : readable(index)).thenApply(done -> true);
+    }
+
+    /** The member that has applied the most plays the leader. */
+    private boolean holdsAtLeader(ConditionalCommit request) {
+        if (request.conditions().isEmpty() && request.pins().isEmpty()) {
+            return true;
+        }
+        SimulatedRaftReplica leader = replica.mostAdvanced();
+        List<RecordName> records = new ArrayList<>();
+        Set<Cid> pins = new HashSet<>();
+        for (long index = leader.appliedIndex() + 1; index <= lastIndex(); index++) {
+            ByteBuffer data = cluster.pinLog.entry(index);
+            if (data.hasRemaining()) {
+                EntryChanges entry = EntryChanges.decode(data);
+                entry.records().forEach(change -> records.add(RecordName.of(change)));
+                entry.pins().forEach(change -> pins.add(change.cid()));
             }
         }
-        return applied.thenApply(done -> RecordCommit.Outcome.STORED_AT_MAJORITY);
+        return request.holdsForRecords(leader.storage.store(), records) && request.holdsForPins(leader.storage, pins);
+    }
+
+    private void requireQuorum() {
+        if (!cluster.hasQuorum(peer)) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "timed out waiting for leader");
+        }
+    }
+
+    private long append(byte[] entry) {
+        requireQuorum();
+        return cluster.pinLog.append(entry);
+    }
+
+    private CompletableFuture<Void> shown(long index) {
+        return within(replica.progress.shown(index), APPLY_TIMEOUT, "the write may have been committed, but ");
+    }
+
+    private CompletableFuture<Void> applied(long index, Duration timeout) {
+        return within(replica.progress.applied(index), timeout, "");
+    }
+
+    private CompletableFuture<Void> within(CompletableFuture<Void> progress, Duration timeout, String preface) {
+        return awaitAtMost(progress, timeout).thenRun(() -> {
+            if (!progress.isDone()) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE, preface + "this peer has not caught up with the leader");
+            }
+        });
+    }
+
+    /** Completes in a task of this process, so never after a kill. */
+    private CompletableFuture<Void> awaitAtMost(CompletableFuture<Void> progress, Duration timeout) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        Cancellable timer = process.schedule(timeout, () -> over.complete(null));
+        progress.thenRun(() -> {
+            timer.cancel();
+            process.schedule(Duration.ZERO, () -> over.complete(null));
+        });
+        return over;
+    }
+
+    /** The leader responds once it has applied the entry. This peer then waits only briefly for itself. */
+    private CompletableFuture<Void> readable(long index) {
+        return within(replica.appliedByAnyMember(index), APPLY_TIMEOUT, "the write may have been committed, but ")
+                .thenCompose(responded -> brieflyAwait(index))
+                .thenRun(() -> replica.acknowledge(index));
+    }
+
+    private CompletableFuture<Void> brieflyAwait(long index) {
+        return awaitAtMost(replica.progress.examined(index), RecordReads.LOCAL_WAIT);
+    }
+
+    private CompletableFuture<Long> readIndex() {
+        return process.call(() -> {
+            if (!cluster.hasQuorum(peer)) {
+                throw new ClusterException(ErrorCode.UNAVAILABLE, "no majority has responded");
+            }
+            return lastIndex();
+        });
     }
 
     @Override
     public CompletionStage<Void> catchUp() {
-        return process.call(() -> {
-            int index = cluster.pinLog.size();
-            for (int polls = 0; !cluster.hasQuorum(peer) || peer.applied.cardinality() < index; polls++) {
-                if (polls == 500 || !cluster.hasQuorum(peer)) {
-                    throw new ClusterException(ErrorCode.UNAVAILABLE, "no majority has responded");
-                }
-                Waits.pause(Duration.ofMillis(10), new CompletableFuture<>());
-            }
-            return null;
+        return readIndex().thenCompose(index -> applied(index, CATCH_UP_TIMEOUT));
+    }
+
+    @Override
+    public CompletionStage<RecordReader> barrier() {
+        return readIndex().thenCompose(index -> {
+            CompletableFuture<Void> waited = voters() == 1
+                    ? applied(index, CATCH_UP_TIMEOUT)
+                    : replica.isBlocked() ? CompletableFuture.completedFuture(null) : brieflyAwait(index);
+            return waited.thenApply(done -> replica.reader(index, RecordReader.of(this)));
         });
+    }
+
+    @Override
+    public boolean carriesPins() {
+        return true;
+    }
+
+    @Override
+    public boolean isBehind() {
+        return !isCaughtUp() || replica.isBehind();
     }
 
     @Override
@@ -121,35 +218,6 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
         return true;
     }
 
-    private boolean holds(RecordCommit.Condition condition) {
-        String table = condition.table() + "/";
-        String first = cluster.committedRecords.ceiling(table + condition.prefix());
-        return condition
-                .firstKey()
-                .equals(
-                        first != null && first.startsWith(table + condition.prefix())
-                                ? first.substring(table.length())
-                                : "");
-    }
-
-    private void apply(List<RecordChange> changes) {
-        records.apply(
-                new WriteBatch(Purpose.MAKING_ROOM),
-                changes,
-                batch -> store().write(batch, Datastore.Durability.LATER));
-    }
-
-    @Override
-    CompletionStage<Boolean> log(PinWrite write) {
-        ConditionalCommand command = ConditionalCommand.of(write, codec);
-        if (ConditionalCommand.check(List.of(command), leaders, Set.of()).isEmpty()) {
-            return commit(other -> {}).thenApply(caughtUp -> false);
-        }
-        byte[] value = command.change().value();
-        return log(command.change().cid(), value == null ? null : codec.decode(value))
-                .thenApply(applied -> true);
-    }
-
     @Override
     public PinVersions read(Cid cid) {
         return PinVersions.of(cid, state.get(cid).orElse(null));
@@ -157,39 +225,7 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
 
     @Override
     public boolean isCaughtUp() {
-        return cluster.hasQuorum(peer);
-    }
-
-    private CompletionStage<Void> commit(Consumer<SimulatedConsensus> entry) {
-        if (!cluster.hasQuorum(peer)) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "timed out waiting for leader");
-        }
-        CompletableFuture<Void> applied = new CompletableFuture<>();
-        cluster.pinLog.append(null, (other, none) -> {
-            entry.accept(other);
-            if (other == this) {
-                process.schedule(Duration.ZERO, () -> applied.complete(null));
-            }
-        });
-        return cluster.loop.completeOnTimeout(applied, APPLY_TIMEOUT);
-    }
-
-    private void apply(Cid cid, Pin pin) {
-        Pin changed = pin == null ? state.get(cid).orElse(null) : pin;
-        WriteBatch batch = new WriteBatch(pin == null ? Purpose.MAKING_ROOM : Purpose.RECORDS);
-        if (pin == null) {
-            state.remove(batch, cid);
-        } else {
-            state.put(batch, pin);
-        }
-        try {
-            store().write(batch, Datastore.Durability.LATER);
-        } catch (ClusterException e) {
-            state.discarded();
-            throw e;
-        }
-        state.written();
-        feed.synced(changed == null ? List.of() : List.of(new PinChange(changed, pin != null)));
+        return cluster.hasQuorum(peer) && replica.appliedIndex() >= lastIndexAtStart;
     }
 
     @Override
@@ -200,17 +236,21 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     @Override
     public CompletionStage<Void> addPeer(PeerId added) {
         cluster.removed.remove(added);
-        return commit(other -> {});
+        return brieflyAwait(append(new byte[0]));
     }
 
     @Override
     public CompletionStage<Void> removePeer(PeerId removed) {
-        return commit(other -> {}).thenRun(() -> cluster.removed.add(removed));
+        if (peers().equals(List.of(removed))) {
+            return CompletableFuture.failedFuture(
+                    new ClusterException(ErrorCode.INTERNAL, "cannot remove ourselves from a 1-peer cluster"));
+        }
+        return brieflyAwait(append(new byte[0])).thenRun(() -> cluster.removed.add(removed));
     }
 
     @Override
     public TrustInForce inForce() {
-        return cluster.joining ? TrustInForce.EVERYBODY : listed();
+        return TrustInForce.EVERYBODY;
     }
 
     @Override

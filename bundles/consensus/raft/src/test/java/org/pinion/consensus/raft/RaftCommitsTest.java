@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +27,6 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
-import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Condition;
 import org.pinion.spi.records.RecordCommit.Durability;
@@ -72,39 +70,8 @@ class RaftCommitsTest {
                 List.of(new PinWrite(PinVersions.of(pin.cid(), null), pin, PinWrite.Intent.OPERATOR)));
     }
 
-    private static List<String> keys(RecordReader reader) {
-        return reader.scan("t", "", "").map(ClusterRecord::key).take(10_000);
-    }
-
     private static RecordReader barrier(TestPeer peer) {
         return peer.consensus().barrier().toCompletableFuture().join();
-    }
-
-    @Test
-    void aFullFollowerReadsAndDeletesThroughTheLeader() {
-        try (TestCluster cluster = new TestCluster(folder)) {
-            TestPeer a = cluster.start("a");
-            TestPeer b = cluster.start("b");
-            commit(b, Durability.LOCAL, put("t", "x"), put("t", "y"));
-            RecordReader earlier = barrier(b);
-            b.full = true;
-            commit(
-                    a,
-                    Durability.MAJORITY,
-                    IntStream.range(100, 200).mapToObj(i -> put("t", "k" + i)).toArray(Write[]::new));
-
-            assertThat(keys(barrier(b))).hasSize(102).isSorted();
-            assertThat(b.consensus().isBehind()).isTrue();
-            commit(b, Durability.MAJORITY, new Write("t", "x", null));
-            commit(a, Durability.MAJORITY, new Write("t", "y", null));
-
-            assertThat(earlier.get("t", "x")).isEmpty();
-            assertThat(barrier(b).get("t", "y")).isEmpty();
-            assertThat(keys(RecordReader.of(b.consensus()))).containsExactly("x", "y");
-            b.full = false;
-            await("it has caught up", () -> !b.consensus().isBehind());
-            assertThat(keys(RecordReader.of(b.consensus()))).hasSize(100);
-        }
     }
 
     @Test

@@ -32,6 +32,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.contract.ContractPeer;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostSettings;
@@ -55,7 +56,7 @@ import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 
 /** A whole consensus component on a real datastore and a real host. */
-final class TestPeer implements AutoCloseable {
+final class TestPeer implements ContractPeer, AutoCloseable {
     /** Stands among the {@link #changedRecords} where a snapshot began. */
     static final String SNAPSHOT = "(snapshot)";
 
@@ -202,11 +203,18 @@ final class TestPeer implements AutoCloseable {
                 () -> "");
     }
 
-    PeerId id() {
+    @Override
+    public void setFull(boolean isFull) {
+        full = isFull;
+    }
+
+    @Override
+    public PeerId id() {
         return host.id();
     }
 
-    RaftConsensus consensus() {
+    @Override
+    public RaftConsensus consensus() {
         return consensus;
     }
 
@@ -249,7 +257,8 @@ final class TestPeer implements AutoCloseable {
                 () -> "");
     }
 
-    PinState pins() {
+    @Override
+    public PinState pins() {
         return pins;
     }
 

@@ -15,8 +15,9 @@ package org.pinion.itests.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pinion.itests.testkit.contract.Stages.await;
+import static org.pinion.itests.testkit.contract.Stages.awaitUntil;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,15 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.itests.testkit.Await;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -42,9 +41,8 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinState;
 
-/** What every consensus component does with pins, whatever way it agrees: on real disks, in real time. */
+/** What every consensus component does with pins, whatever way it agrees. */
 public abstract class ConsensusContract {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Instant CREATED = Instant.parse("2026-01-01T00:00:00Z");
 
     private final List<Member> members = new ArrayList<>();
@@ -76,6 +74,11 @@ public abstract class ConsensusContract {
      */
     protected abstract Member start(String name, List<PinsetListener> listeners);
 
+    /** Runs a task that may block, beside the test. A simulation overrides it. */
+    protected CompletionStage<?> inThread(Runnable task) {
+        return CompletableFuture.runAsync(task, work -> new Thread(work).start());
+    }
+
     /** Ends what the test left. */
     @AfterEach
     protected void stopMembers() {
@@ -98,12 +101,12 @@ public abstract class ConsensusContract {
         Heard heard = new Heard();
         Member peer = started("a", heard);
 
-        log(peer, pin(1, "one")).join();
+        await(log(peer, pin(1, "one")));
         assertThat(names(peer)).containsExactly(Map.entry(cid(1), "one"));
         assertThat(heard.pins()).containsExactly(peer.pins().get(cid(1)).orElseThrow());
-        log(peer, pin(1, "changed")).join();
+        await(log(peer, pin(1, "changed")));
         assertThat(names(peer)).containsExactly(Map.entry(cid(1), "changed"));
-        peer.consensus().logUnpin(pin(1, "")).toCompletableFuture().join();
+        await(peer.consensus().logUnpin(pin(1, "")));
         assertThat(names(peer)).isEmpty();
         assertThat(peer.pins().size()).isZero();
 
@@ -115,7 +118,7 @@ public abstract class ConsensusContract {
         Heard heard = new Heard();
         Member peer = started("a", heard);
 
-        peer.consensus().logUnpin(pin(1, "")).toCompletableFuture().join();
+        await(peer.consensus().logUnpin(pin(1, "")));
 
         assertThat(heard.events()).isEmpty();
     }
@@ -126,8 +129,8 @@ public abstract class ConsensusContract {
         List<CompletableFuture<Void>> writes = IntStream.range(0, 100)
                 .mapToObj(i -> log(peer, pin(i, "n" + i)))
                 .toList();
-        writes.forEach(CompletableFuture::join);
-        peer.consensus().logUnpin(pin(0, "")).toCompletableFuture().join();
+        writes.forEach(Stages::await);
+        await(peer.consensus().logUnpin(pin(0, "")));
         Map<Cid, String> before = names(peer);
         stop(peer);
 
@@ -149,27 +152,22 @@ public abstract class ConsensusContract {
             writes.add(log(peer, pin(2, "m" + i)));
         }
         writes.add(peer.consensus().logUnpin(pin(2, "")).toCompletableFuture());
-        writes.forEach(CompletableFuture::join);
+        writes.forEach(Stages::await);
 
         assertThat(names(peer)).containsExactly(Map.entry(cid(1), "n49"));
         assertThat(heard.events()).endsWith("-m49").contains("+n49");
     }
 
     @Test
-    void manyWhoWriteAtOnceLoseNothing() throws Exception {
+    void manyWhoWriteAtOnceLoseNothing() {
         Heard heard = new Heard();
         Member peer = started("a", heard);
-        List<Thread> writers = IntStream.range(0, 8)
-                .mapToObj(writer -> new Thread(() -> {
-                    for (int i = 0; i < 50; i++) {
-                        log(peer, pin(writer * 50 + i, "n")).join();
-                    }
-                }))
-                .toList();
-        writers.forEach(Thread::start);
-        for (Thread writer : writers) {
-            writer.join(PATIENCE.toMillis());
+        List<CompletionStage<?>> writers = new ArrayList<>();
+        for (int writer = 0; writer < 8; writer++) {
+            IntStream numbers = IntStream.range(writer * 50, writer * 50 + 50);
+            writers.add(inThread(() -> numbers.forEach(number -> await(log(peer, pin(number, "n"))))));
         }
+        writers.forEach(Stages::await);
 
         assertThat(names(peer)).hasSize(400);
         assertThat(peer.pins().size()).isEqualTo(400);
@@ -177,24 +175,23 @@ public abstract class ConsensusContract {
     }
 
     @Test
-    void anAnswerThatTakesLongDoesNotHoldUpWhatIsAgreedOn() throws Exception {
+    void anAnswerThatTakesLongDoesNotHoldUpWhatIsAgreedOn() {
         Member peer = started("a");
-        CountDownLatch answering = new CountDownLatch(1);
-        CountDownLatch enough = new CountDownLatch(1);
+        CompletableFuture<Boolean> answering = new CompletableFuture<>();
+        CompletableFuture<Boolean> enough = new CompletableFuture<>();
         // in a thread of its own: an answer that is there already is given on the thread that asks for it
-        Thread slow = new Thread(() -> log(peer, pin(1, "one")).thenRun(() -> {
-            answering.countDown();
+        CompletionStage<?> slow = inThread(() -> log(peer, pin(1, "one")).thenRun(() -> {
+            answering.complete(true);
             await(enough);
         }));
-        slow.start();
         await(answering);
         try {
             log(peer, pin(2, "two"));
             awaitPins(peer, 2);
         } finally {
-            enough.countDown();
+            enough.complete(true);
         }
-        slow.join();
+        await(slow);
     }
 
     @Test
@@ -215,8 +212,8 @@ public abstract class ConsensusContract {
                 },
                 heard);
 
-        log(peer, pin(1, "one")).join();
-        peer.consensus().logUnpin(pin(1, "")).toCompletableFuture().join();
+        await(log(peer, pin(1, "one")));
+        await(peer.consensus().logUnpin(pin(1, "")));
 
         assertThat(heard.events()).containsExactly("+one", "-one");
     }
@@ -226,21 +223,17 @@ public abstract class ConsensusContract {
         Heard heardByOne = new Heard();
         Heard heardByTwo = new Heard();
         Member one = started("a", heardByOne);
-        log(one, pin(0, "before")).join();
+        await(log(one, pin(0, "before")));
         Member two = started("b", heardByTwo);
 
-        log(one, pin(1, "one")).join();
-        log(two, pin(2, "two")).join();
+        await(log(one, pin(1, "one")));
+        await(log(two, pin(2, "two")));
 
         awaitPins(one, 3);
         awaitPins(two, 3);
         assertThat(names(one)).isEqualTo(names(two));
         for (Heard heard : List.of(heardByOne, heardByTwo)) {
-            Await.until(
-                    "all changes heard",
-                    PATIENCE,
-                    () -> heard.events().size() == 3 ? "" : "only " + heard.events(),
-                    () -> "");
+            awaitUntil("all changes heard", () -> heard.events().size() >= 3);
             assertThat(heard.events()).containsExactlyInAnyOrder("+before", "+one", "+two");
         }
     }
@@ -255,8 +248,9 @@ public abstract class ConsensusContract {
                 .ifPresent(leader -> assertThat(peer.consensus().peers()).contains(leader));
     }
 
+    /** Protected for a stand-in that cannot be stopped in an orderly way. */
     @Test
-    void whatCannotBeWrittenAnyMoreIsRefused() {
+    protected void whatCannotBeWrittenAnyMoreIsRefused() {
         Member peer = started("a");
         stop(peer);
 
@@ -293,21 +287,7 @@ public abstract class ConsensusContract {
     }
 
     private static void awaitPins(Member peer, int count) {
-        Await.until(
-                count + " pins",
-                PATIENCE,
-                () -> peer.pins().size() == count
-                        ? ""
-                        : "there are " + peer.pins().size(),
-                () -> "");
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            assertThat(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
+        awaitUntil(count + " pins", () -> peer.pins().size() == count);
     }
 
     /** Writes down what it hears. */

@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -47,7 +46,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /** What every datastore does. */
-public abstract class DatastoreContract {
+public abstract class DatastoreContract extends DatastoreRowsContract {
     /** For everything that the test writes. */
     protected Path folder;
 
@@ -65,6 +64,11 @@ public abstract class DatastoreContract {
         return false;
     }
 
+    @Override
+    protected final Datastore rowStore() {
+        return store;
+    }
+
     @BeforeEach
     void openStore(@TempDir Path given) {
         folder = given;
@@ -74,17 +78,6 @@ public abstract class DatastoreContract {
     @AfterEach
     void closeStore() {
         store.close();
-    }
-
-    @Test
-    void aValueIsReadBackInItsSpaceOnly() {
-        store.write(new WriteBatch().put(Space.PINS, key(1, 2), key(7)), Durability.SYNC);
-
-        assertThat(store.get(Space.PINS, key(1, 2))).containsExactly(7);
-        assertThat(store.contains(Space.PINS, key(1, 2))).isTrue();
-        assertThat(store.get(Space.META, key(1, 2))).isNull();
-        assertThat(store.contains(Space.META, key(1, 2))).isFalse();
-        assertThat(store.get(Space.PINS, key(1))).isNull();
     }
 
     @Test
@@ -103,90 +96,6 @@ public abstract class DatastoreContract {
                 .hasMessageContaining("knows formats up to ");
         assertThatThrownBy(() -> open(where)).as("it is not left open").hasMessageContaining("has format 9");
         store = open(folder.resolve("other"));
-    }
-
-    @Test
-    void emptyKeysAndValuesAreValues() {
-        store.write(new WriteBatch().put(Space.META, key(), key()), Durability.LATER);
-
-        assertThat(store.get(Space.META, key())).isEmpty();
-        assertThat(store.contains(Space.META, key())).isTrue();
-        assertThat(keys(store.scan(Space.META, key(), null))).containsExactly("");
-    }
-
-    @Test
-    void changesOfABatchApplyInOrder() {
-        store.write(new WriteBatch().put(Space.META, key(1), key(1)), Durability.SYNC);
-        WriteBatch batch = new WriteBatch()
-                .delete(Space.META, key(1))
-                .put(Space.META, key(2), key(2))
-                .put(Space.META, key(2), key(3))
-                .put(Space.DAG, key(5), key(5))
-                .delete(Space.DAG, key(5))
-                .put(Space.INDEX, key(5), key(5))
-                .deleteRange(Space.INDEX, key(), key(9))
-                .put(Space.INDEX, key(6), key(6));
-
-        store.write(batch, Durability.SYNC);
-
-        assertThat(store.get(Space.META, key(1))).isNull();
-        assertThat(store.get(Space.META, key(2))).containsExactly(3);
-        assertThat(store.contains(Space.DAG, key(5))).isFalse();
-        assertThat(keys(store.scan(Space.INDEX, key(), null))).containsExactly("06");
-    }
-
-    @Test
-    void scansAreOrderedByUnsignedBytesAndEndBeforeTheirBound() {
-        WriteBatch batch = new WriteBatch();
-        for (int[] key : new int[][] {{0x7f}, {0x80}, {0xff, 1}, {0xff}, {0}, {0, 0}, {1, 0xff}}) {
-            batch.put(Space.ELEMENTS, key(key), key());
-        }
-        store.write(batch, Durability.LATER);
-
-        assertThat(keys(store.scan(Space.ELEMENTS, key(), null)))
-                .containsExactly("00", "0000", "01ff", "7f", "80", "ff", "ff01");
-        assertThat(keys(store.scan(Space.ELEMENTS, key(0, 0), key(0x80)))).containsExactly("0000", "01ff", "7f");
-        assertThat(keys(store.scan(Space.ELEMENTS, key(0x80), key(0x80)))).isEmpty();
-    }
-
-    @Test
-    void aScanShowsTheRowsOfItsCallWhateverIsWrittenMeanwhile() {
-        store.write(
-                new WriteBatch()
-                        .put(Space.PINS, key(1), key(1))
-                        .put(Space.PINS, key(2), key(2))
-                        .put(Space.PINS, key(3), key(3)),
-                Durability.SYNC);
-        try (Cursor<Row> cursor = store.scan(Space.PINS, key(), null)) {
-            store.write(
-                    new WriteBatch()
-                            .put(Space.PINS, key(1), key(9))
-                            .delete(Space.PINS, key(2))
-                            .put(Space.PINS, key(4), key(4)),
-                    Durability.SYNC);
-
-            List<String> seen = new ArrayList<>();
-            for (Row row = cursor.next(); row != null; row = cursor.next()) {
-                seen.add(hex(row.key()) + "=" + hex(row.value()));
-            }
-            assertThat(seen).containsExactly("01=01", "02=02", "03=03");
-        }
-    }
-
-    @Test
-    void aNarrowRangeOfLongKeysIsScannedWhole() {
-        byte[] prefix = "0123456789abcdef".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
-        WriteBatch batch = new WriteBatch();
-        for (int i = 0; i < 100; i++) {
-            byte[] key = Arrays.copyOf(prefix, prefix.length + 1);
-            key[prefix.length] = (byte) i;
-            batch.put(Space.ELEMENTS, key, key());
-        }
-        store.write(batch, Durability.SYNC);
-        byte[] end = prefix.clone();
-        end[end.length - 1]++;
-
-        assertThat(keys(store.scan(Space.ELEMENTS, prefix, end))).hasSize(100);
     }
 
     @Test
@@ -454,30 +363,5 @@ public abstract class DatastoreContract {
     protected static void saysClosed(Throwable failure) {
         assertThat(failure).isInstanceOf(ClusterException.class).hasMessageContaining("closed");
         assertThat(((ClusterException) failure).code()).isEqualTo(ErrorCode.UNAVAILABLE);
-    }
-
-    /** The keys that are left, in hexadecimal digits. */
-    protected static List<String> keys(Cursor<Row> cursor) {
-        List<String> keys = new ArrayList<>();
-        try (cursor) {
-            for (Row row = cursor.next(); row != null; row = cursor.next()) {
-                keys.add(hex(row.key()));
-            }
-        }
-        return keys;
-    }
-
-    /** The bytes with these values. */
-    protected static byte[] key(int... values) {
-        byte[] bytes = new byte[values.length];
-        for (int i = 0; i < values.length; i++) {
-            bytes[i] = (byte) values[i];
-        }
-        return bytes;
-    }
-
-    /** Hexadecimal digits. */
-    protected static String hex(byte[] bytes) {
-        return java.util.HexFormat.of().formatHex(bytes);
     }
 }

@@ -13,7 +13,7 @@
  */
 /** What every implementation of a contract does, as tests that the implementation's own test extends. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.itests.testkit.contract;
 

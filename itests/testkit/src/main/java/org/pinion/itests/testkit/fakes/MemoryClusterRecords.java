@@ -13,6 +13,10 @@
  */
 package org.pinion.itests.testkit.fakes;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +38,8 @@ import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
+import org.pinion.spi.records.RecordCounter;
+import org.pinion.spi.records.RecordCounts;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordReader;
 
@@ -41,7 +47,8 @@ import org.pinion.spi.records.RecordReader;
  * Cluster records in memory. The peers of a test share one instance. A write completes at once, and notifies the listeners on
  * the caller's thread. Thread-safe.
  */
-public final class MemoryClusterRecords implements ClusterRecords, RecordCommits, RecordChanges {
+public final class MemoryClusterRecords implements ClusterRecords, RecordCommits, RecordChanges, RecordCounts {
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Comparator<String> BY_BYTES =
             Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
@@ -165,5 +172,34 @@ public final class MemoryClusterRecords implements ClusterRecords, RecordCommits
     @Override
     public synchronized Optional<List<Change>> changesFrom(long sequence, int limit) {
         return Optional.of(changes.stream().skip(sequence).limit(limit).toList());
+    }
+
+    @Override
+    public Count count(RecordCounter counter, String group) {
+        return counts(counter).getOrDefault(group, Count.ZERO);
+    }
+
+    /** Scans the table. */
+    @Override
+    public Map<String, Count> counts(RecordCounter counter) {
+        Map<String, Count> counts = new TreeMap<>();
+        scan(counter.table(), counter.keyPrefix()).forEach(row -> {
+            JsonNode group = field(row, counter.groupField());
+            if (group.isTextual()) {
+                counts.merge(
+                        group.textValue(),
+                        new Count(1, field(row, counter.sumField()).longValue()),
+                        (one, other) -> new Count(one.rows() + other.rows(), one.sum() + other.sum()));
+            }
+        });
+        return counts;
+    }
+
+    private static JsonNode field(ClusterRecord row, String path) {
+        try {
+            return JSON.readTree(row.value()).at("/" + path.replace('.', '/'));
+        } catch (IOException noJson) {
+            return MissingNode.getInstance();
+        }
     }
 }

@@ -13,7 +13,7 @@
  */
 /** Stand-ins for contracts, for tests of one bundle: small, in memory, and moved by the test only. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.itests.testkit.fakes;
 

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** How far this peer has applied the log, in its turn or by the {@link WithdrawalLookahead}. Thread-safe. */
-final class ApplyProgress implements WithdrawalLookahead.Progress {
+public final class ApplyProgress implements WithdrawalLookahead.Progress {
     private static final int MAX_EARLY = 10_000;
 
     private final AppliedIndex applied = new AppliedIndex();
@@ -30,17 +30,17 @@ final class ApplyProgress implements WithdrawalLookahead.Progress {
     private long lastExamined = -1;
 
     /** Completes when the entry and all before it have been applied. */
-    CompletableFuture<Void> applied(long index) {
+    public CompletableFuture<Void> applied(long index) {
         return applied.reached(index);
     }
 
     /** Completes when the entry has been applied, or the lookahead has passed it. */
-    CompletableFuture<Void> examined(long index) {
+    public CompletableFuture<Void> examined(long index) {
         return examined.reached(index);
     }
 
     /** Completes when the entry has been applied, perhaps ahead of earlier ones. */
-    CompletableFuture<Void> shown(long index) {
+    public CompletableFuture<Void> shown(long index) {
         return examined(index)
                 .thenCompose(passed -> isEarly(index) ? CompletableFuture.completedFuture(null) : applied(index));
     }
@@ -50,7 +50,7 @@ final class ApplyProgress implements WithdrawalLookahead.Progress {
     }
 
     /** For the thread that applies entries. */
-    void advance(long index) {
+    public void advance(long index) {
         applied.advance(index);
         examined(index, false);
     }
