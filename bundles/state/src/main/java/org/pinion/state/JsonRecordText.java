@@ -23,6 +23,7 @@ import java.io.InputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Base64;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -32,6 +33,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordText;
+import org.pinion.spi.records.SavedRecord;
 
 /** Cluster records as lines of JSON. */
 @Component(name = "org.pinion.state.records.text", service = RecordText.class)
@@ -52,12 +54,21 @@ public final class JsonRecordText implements RecordText {
 
     @Override
     public String line(ClusterRecord record) {
+        return line(new SavedRecord(record, ""));
+    }
+
+    @Override
+    public String line(SavedRecord saved) {
+        ClusterRecord record = saved.record();
         StringWriter line = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(line)) {
             json.writeStartObject();
             json.writeStringField("table", record.table());
             json.writeStringField("key", record.key());
             json.writeStringField("value", base64(record));
+            if (!saved.logPosition().isEmpty()) {
+                json.writeStringField("log_position", saved.logPosition());
+            }
             json.writeEndObject();
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory failed", e);
@@ -67,10 +78,15 @@ public final class JsonRecordText implements RecordText {
 
     @Override
     public Cursor<ClusterRecord> read(InputStream text) throws IOException {
+        return readSaved(text).map(SavedRecord::record);
+    }
+
+    @Override
+    public Cursor<SavedRecord> readSaved(InputStream text) throws IOException {
         JsonParser json = FACTORY.createParser(JsonPinText.unpacked(text));
         return new Cursor<>() {
             @Override
-            public @Nullable ClusterRecord next() {
+            public @Nullable SavedRecord next() {
                 try {
                     return json.nextToken() == null ? null : parse(json);
                 } catch (IOException | IllegalArgumentException e) {
@@ -95,10 +111,11 @@ public final class JsonRecordText implements RecordText {
         };
     }
 
-    private static ClusterRecord parse(JsonParser json) throws IOException {
+    private static SavedRecord parse(JsonParser json) throws IOException {
         String table = null;
         String key = null;
         String value = null;
+        String position = "";
         if (json.isExpectedStartObjectToken()) {
             for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
                 String text = json.nextTextValue();
@@ -106,6 +123,7 @@ public final class JsonRecordText implements RecordText {
                     case "table" -> table = text;
                     case "key" -> key = text;
                     case "value" -> value = text;
+                    case "log_position" -> position = Objects.requireNonNullElse(text, "");
                     default -> {}
                 }
                 json.skipChildren();
@@ -114,6 +132,6 @@ public final class JsonRecordText implements RecordText {
         if (table == null || key == null || value == null) {
             throw new IllegalArgumentException("it must be an object with the strings table, key and value");
         }
-        return new ClusterRecord(table, key, Base64.getDecoder().decode(value));
+        return new SavedRecord(new ClusterRecord(table, key, Base64.getDecoder().decode(value)), position);
     }
 }

@@ -15,11 +15,9 @@ package org.pinion.state;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -47,6 +45,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.SavedRecord;
 import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.internal.SecretRecovery;
 
@@ -120,9 +119,7 @@ public final class RecordEndpoints implements EndpointProvider {
                         .response(exported)
                         .completedBy((self, builder) -> builder.sensitiveIf(
                                         UNSEALED, request -> self.hasUnsealedWebhook())
-                                .json(call -> all(self.records())
-                                        .map(record -> new ExportedRecord(
-                                                record.table(), record.key(), JsonRecordText.base64(record))))),
+                                .json(call -> SavedRecord.all(self.records()).map(RecordEndpoints::export))),
                 Endpoint.post("RecordsImport", "/records/import", "Adds and updates exported cluster records")
                         .tag(TAG)
                         .sensitive()
@@ -215,27 +212,13 @@ public final class RecordEndpoints implements EndpointProvider {
     }
 
     /** The records of all tables, one table after another. */
-    private static Cursor<ClusterRecord> all(ClusterRecords records) {
-        Iterator<String> tables = records.tables().iterator();
-        return new Cursor<>() {
-            private Cursor<ClusterRecord> table = Cursor.empty();
-
-            @Override
-            public @Nullable ClusterRecord next() {
-                ClusterRecord next = table.next();
-                while (next == null && tables.hasNext()) {
-                    table.close();
-                    table = records.scan(tables.next(), "");
-                    next = table.next();
-                }
-                return next;
-            }
-
-            @Override
-            public void close() {
-                table.close();
-            }
-        };
+    private static ExportedRecord export(SavedRecord saved) {
+        ClusterRecord record = saved.record();
+        return new ExportedRecord(
+                record.table(),
+                record.key(),
+                JsonRecordText.base64(record),
+                saved.logPosition().isEmpty() ? null : saved.logPosition());
     }
 
     /** Ends the lookups. */

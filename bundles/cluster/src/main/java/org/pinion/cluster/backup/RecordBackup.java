@@ -19,7 +19,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPOutputStream;
 import org.pinion.spi.datastore.DurableFiles;
@@ -27,6 +26,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordText;
+import org.pinion.spi.records.SavedRecord;
 
 /**
  * The file with the cluster records that accompanies a backup of the pin set. It exists only if there are records, and only
@@ -49,21 +49,17 @@ final class RecordBackup {
     long writeBeside(Path pins) throws IOException {
         delete(pins);
         ClusterRecords source = records.now();
-        List<String> tables = source == null ? List.of() : source.tables();
-        if (source == null || tables.isEmpty()) {
+        if (source == null || source.tables().isEmpty()) {
             return 0;
         }
         RecordText form = text.get();
         AtomicLong written = new AtomicLong();
         DurableFiles.replacePrivately(beside(pins), file -> {
-            try (OutputStream out = new GZIPOutputStream(file)) {
-                for (String table : tables) {
-                    try (Cursor<String> lines = source.scan(table, "").map(form::line)) {
-                        for (String line = lines.next(); line != null; line = lines.next()) {
-                            out.write(line.getBytes(StandardCharsets.UTF_8));
-                            written.incrementAndGet();
-                        }
-                    }
+            try (OutputStream out = new GZIPOutputStream(file);
+                    Cursor<String> lines = SavedRecord.all(source).map(form::line)) {
+                for (String line = lines.next(); line != null; line = lines.next()) {
+                    out.write(line.getBytes(StandardCharsets.UTF_8));
+                    written.incrementAndGet();
                 }
             }
         });

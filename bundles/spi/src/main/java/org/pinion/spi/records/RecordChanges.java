@@ -30,6 +30,11 @@ public interface RecordChanges {
     /** Up to {@code limit} consecutive changes, beginning with a sequence number; empty if the log does not reach back to it. */
     Optional<List<Change>> changesFrom(long sequence, int limit);
 
+    /** Where this peer's records stand among those of all members, for a {@link SavedRecord}; empty under a consensus that needs no such mark. */
+    default Optional<String> logPosition() {
+        return Optional.empty();
+    }
+
     /**
      * Names a changed record.
      *

@@ -35,4 +35,14 @@ public interface RecordText {
      * {@code BAD_REQUEST} and the number of the first invalid line.
      */
     Cursor<ClusterRecord> read(InputStream text) throws IOException;
+
+    /** As {@link #line(ClusterRecord)}, with the field {@code log_position} unless that is empty. */
+    default String line(SavedRecord saved) {
+        return line(saved.record());
+    }
+
+    /** As {@link #read}, with the positions. */
+    default Cursor<SavedRecord> readSaved(InputStream text) throws IOException {
+        return read(text).map(record -> new SavedRecord(record, ""));
+    }
 }

@@ -16,9 +16,9 @@ package org.pinion.itests.simulator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.pinion.consensus.crdt.records.SimulatedRecordLog;
+import org.pinion.spi.ClusterException;
 
 /** The records of a CRDT cluster. Each peer reads the change logs of the connected peers with which it has mutual trust. */
 final class RecordExchange extends Replication {
@@ -31,6 +31,7 @@ final class RecordExchange extends Replication {
 
     void opened(SimulatedPeer peer, SimulatedRecordLog log) {
         logs.put(peer, log);
+        logs.values().forEach(reader -> reader.disconnected(peer.id));
     }
 
     @Override
@@ -39,29 +40,33 @@ final class RecordExchange extends Replication {
                 cluster.members().stream().filter(peer -> !peer.follower).toList();
         return logs.keySet().containsAll(writers)
                 && writers.stream()
-                        .noneMatch(peer -> writers.stream().anyMatch(other -> other != peer && isBehind(peer, other)));
+                        .noneMatch(peer -> writers.stream()
+                                .anyMatch(other -> other != peer
+                                        && (logs.get(peer).isBehind(logs.get(other))
+                                                || logs.get(peer).isResynchronizingWith(other.id))));
     }
 
     @Override
     boolean canReceive(SimulatedPeer peer) {
-        return nextSource(peer).isPresent();
+        return nextSources(peer).findAny().isPresent();
     }
 
+    /** Each source has a stream of its own, so a page that the disk refuses does not hold up those of the others. */
     @Override
     void receive(SimulatedPeer peer) {
-        SimulatedPeer source = nextSource(peer).orElseThrow();
-        logs.get(peer).mergePage(source.id, logs.get(source));
-    }
-
-    void greet(SimulatedPeer peer) {
-        asked(peer)
-                .filter(source -> serves(source, peer))
-                .forEach(source -> logs.get(peer).greet(source.id, logs.get(source)));
-    }
-
-    /** Whether a peer has read the whole log of another. */
-    boolean isCaughtUp(SimulatedPeer peer) {
-        return !isHeld(peer) && asked(peer).anyMatch(source -> serves(source, peer) && !isBehind(peer, source));
+        ClusterException refusal = null;
+        for (SimulatedPeer source : cluster.peers) {
+            try {
+                if (peer.isUp() && nextSources(peer).anyMatch(source::equals)) {
+                    logs.get(peer).mergePage(logs.get(source));
+                }
+            } catch (ClusterException diskFull) {
+                refusal = diskFull;
+            }
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
     }
 
     /** Whether some peers refuse this one, and none serves it. */
@@ -70,10 +75,8 @@ final class RecordExchange extends Replication {
                 && asked(peer).anyMatch(source -> source.process().hasJoined());
     }
 
-    private Optional<SimulatedPeer> nextSource(SimulatedPeer peer) {
-        return asked(peer)
-                .filter(source -> isBehind(peer, source) && serves(source, peer))
-                .findFirst();
+    private Stream<SimulatedPeer> nextSources(SimulatedPeer peer) {
+        return asked(peer).filter(source -> logs.get(peer).expectsPage(logs.get(source)) && serves(source, peer));
     }
 
     private Stream<SimulatedPeer> asked(SimulatedPeer peer) {
@@ -87,9 +90,5 @@ final class RecordExchange extends Replication {
 
     private static boolean serves(SimulatedPeer source, SimulatedPeer reader) {
         return source.process().hasJoined() && source.process().consensus.isTrusted(reader.id);
-    }
-
-    private boolean isBehind(SimulatedPeer peer, SimulatedPeer source) {
-        return logs.get(peer).isBehind(source.id, logs.get(source));
     }
 }

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.SetKey;
@@ -54,6 +53,7 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.state.PinStateComponent;
 import org.pinion.toolkit.internal.MemberAgreement;
@@ -69,7 +69,7 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
     private final TrustedPeers trusted;
     private final SimulatedRecordLog records;
     private final RecordExchange exchange;
-    private final SimulatedRecordLog.Quorum quorum;
+
     private final Map<SetKey, PinOperation> group = new LinkedHashMap<>();
 
     /** The daemon adds the peers of {@code --bootstrap} to {@code trusted_peers}. */
@@ -77,7 +77,7 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
             peer.bootstrap.stream().map(contact -> contact.id).toList();
 
     private TrustInForce configured;
-    private boolean received;
+
     private boolean postponed;
 
     SimulatedCrdt(SimulatedProcess process, PinStateComponent state) {
@@ -85,10 +85,18 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
         trusted = new TrustedPeers(peer.id, listing(false, Set.of()));
         trusted.loadInvited(store());
         Supplier<MemberAgreement> agreement = process.parts.of(MemberAgreement.class)::now;
-        records = new SimulatedRecordLog(store(), recordFeed, peer.id, this, agreement, process::hasJoined);
+        records = new SimulatedRecordLog(
+                store(),
+                recordFeed,
+                peer.id,
+                this,
+                process.parts,
+                process.executors,
+                process::hasJoined,
+                cluster::replicate);
         exchange = (RecordExchange) cluster.recordLog;
         exchange.opened(peer, records);
-        quorum = records.serve(peer.id, process.parts, () -> exchange.greet(peer));
+
         replica = new Replica(new ReplicaStorage(store(), state, state, codec));
         while (replica.hasPinsToAdopt()) {
             announce(replica.adopt());
@@ -143,7 +151,8 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
 
     @Override
     public List<Problem> problems() {
-        return withheld.problems(replica);
+        return Stream.concat(withheld.problems(replica).stream(), records.problems().stream())
+                .toList();
     }
 
     @Override
@@ -219,9 +228,22 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
 
     @Override
     CompletionStage<RecordCommit.Outcome> log(RecordCommit commit) {
-        records.write(RecordChange.of(commit), peer.now().toEpochMilli());
-        cluster.replicate();
-        return quorum.acknowledge().apply(commit.durability());
+        return records.commit(commit, peer.now().toEpochMilli());
+    }
+
+    @Override
+    public CompletionStage<RecordReader> barrier() {
+        return records.barrier(RecordReader.of(this));
+    }
+
+    @Override
+    public boolean isBehind() {
+        return records.isBehind();
+    }
+
+    @Override
+    protected void checkReadable(String table) {
+        records.checkComplete(table);
     }
 
     @Override
@@ -244,8 +266,7 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
 
     @Override
     public boolean hasReceived() {
-        received |= exchange.isCaughtUp(peer);
-        return received;
+        return records.hasReceived();
     }
 
     @Override
@@ -324,22 +345,21 @@ final class SimulatedCrdt extends SimulatedConsensus implements NamedCluster, Re
 
     @Override
     public CompletionStage<Void> catchUp() {
-        return quorum.catchUp().get();
+        return records.catchUp();
     }
 
     @Override
     public CompletionStage<Void> replicate() {
-        return quorum.replicate().get();
+        return records.replicate();
     }
 
     @Override
     public int voters() {
-        return quorum.voters().get();
+        return records.voters();
     }
 
-    /** The conditions of a single member are tested with the real component. */
     @Override
     public boolean checksConditions() {
-        return false;
+        return voters() == 1;
     }
 }

@@ -396,6 +396,8 @@ class RepairTest extends RepairFixture {
         start(3);
         // The exchange of sizes makes calls of its own.
         cluster.peers.forEach(peer -> peer.process().stop(Feature.SIZES));
+        // So does the collection of the tombstones that the start has left.
+        cluster.run(MINUTE.multipliedBy(2));
         AtomicLong scans = countCensuses(0);
         // Any peer may control for a moment at its start, until the offers of the others arrive.
         cluster.peer(1).calls = 0;

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,9 @@ import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordText;
+import org.pinion.spi.records.SavedRecord;
 import org.pinion.toolkit.internal.SecretRecovery;
 
 /** The file with the cluster records that accompanies the exported pins of a stopped peer. */
@@ -71,13 +74,14 @@ final class RecordsFile {
         AtomicLong count = new AtomicLong();
         try {
             DurableFiles.replacePrivately(file, out -> {
-                for (String table : RecordRows.tables(store)) {
-                    try (Cursor<String> lines =
-                            RecordRows.records(store, table, "").map(text::line)) {
-                        for (String line = lines.next(); line != null; line = lines.next()) {
-                            out.write(line.getBytes(StandardCharsets.UTF_8));
-                            count.incrementAndGet();
-                        }
+                try (Cursor<String> lines = SavedRecord.all(
+                                RecordRows.tables(store),
+                                table -> RecordRows.records(store, table, ""),
+                                () -> RecordRows.logPosition(store))
+                        .map(text::line)) {
+                    for (String line = lines.next(); line != null; line = lines.next()) {
+                        out.write(line.getBytes(StandardCharsets.UTF_8));
+                        count.incrementAndGet();
                     }
                 }
             });
@@ -114,8 +118,9 @@ final class RecordsFile {
     /** Replaces the stored records by those in the file, as far as the policies of their tables allow. */
     ImportedRecords replace(Datastore store) {
         RecordPolicies policies = new RecordPolicies(store);
-        read(policies::learn);
+        Optional<String> logPosition = read(policies::learn);
         RecordRows.retain(store, policies::survivesRestore);
+        logPosition.ifPresent(position -> RecordRows.setImportPosition(store, position));
         WriteBatch[] pending = {new WriteBatch(Purpose.RECORDS)};
         read(saved -> {
             RecordRows.Stored kept = RecordRows.find(store, saved.name());
@@ -132,11 +137,18 @@ final class RecordsFile {
         return policies.result();
     }
 
-    private void read(Consumer<RecordChange> reader) {
+    /** Returns the last position in the file, which covers all its records. */
+    private Optional<String> read(Consumer<RecordChange> reader) {
+        String[] last = {""};
         try (InputStream in = Files.newInputStream(file)) {
-            text.read(in)
-                    .forEach(
-                            record -> reader.accept(new RecordChange(record.table(), record.key(), record.value(), 0)));
+            text.readSaved(in).forEach(saved -> {
+                ClusterRecord record = saved.record();
+                reader.accept(new RecordChange(record.table(), record.key(), record.value(), 0));
+                if (!saved.logPosition().isEmpty()) {
+                    last[0] = saved.logPosition();
+                }
+            });
+            return Optional.of(last[0]).filter(position -> !position.isEmpty());
         } catch (NoSuchFileException e) {
             throw new CommandFailed("reading the cluster records: open " + file + ": no such file or directory", e);
         } catch (IOException | ClusterException e) {

@@ -17,9 +17,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.NewStoreFlag;
 import org.pinion.cli.launcher.StoppedPeer;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.spi.datastore.Salvageable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +48,7 @@ final class SalvageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintStream out = program.surroundings.out();
+        AtomicBoolean hasChanged = new AtomicBoolean();
         StoppedPeer.withFactory(
                 program.surroundings,
                 ServiceCommand.NAME,
@@ -59,7 +62,19 @@ final class SalvageCommand implements Callable<Integer> {
                     List<String> report =
                             store.salvage(section.folder(), section.settings(), program.surroundings.err()::println);
                     (report.isEmpty() ? List.of("the datastore needs no salvage") : report).forEach(out::println);
+                    hasChanged.set(!report.isEmpty());
                 });
+        if (hasChanged.get()) {
+            // A record that was lost here must be fetched again, and must not pass for a deleted one.
+            StoppedPeer.withStore(
+                    program.surroundings,
+                    ServiceCommand.NAME,
+                    program.folder(),
+                    newStore.flags(program.surroundings),
+                    "salvaging",
+                    (state, store) -> RecordRows.logPosition(store)
+                            .ifPresent(position -> RecordRows.setImportPosition(store, position)));
+        }
         return Main.run(program.surroundings, "--config", program.folder().toString(), "state", "verify", "--blocks");
     }
 }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -242,6 +243,9 @@ final class StateCommand {
             SecretRecovery.Plan recovery = check(source);
             parent.replacePins(
                     consensus.importFlags(), newStore, "importing state", (state, store, privacy, saveOld) -> {
+                        // The import deletes the log. Unless the file says otherwise, the records are no newer than its
+                        // end.
+                        Optional<String> logEnd = RecordRows.logPosition(store);
                         // Records that stay may be newer than the pins.
                         PinChanges changes =
                                 new PinChanges(min, max, peers, source == null && !new RecordPolicies(store).isClean());
@@ -252,6 +256,7 @@ final class StateCommand {
                                 saveOld.run();
                             });
                         }
+                        logEnd.ifPresent(position -> RecordRows.setImportPosition(store, position));
                         if (source != null) {
                             ImportedRecords result = source.replace(store);
                             parent.say("imported " + (result.added() + result.changed() + result.unchanged())

@@ -30,6 +30,7 @@ public final class Majority {
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
     private final List<String> failures = new ArrayList<>();
     private int successes;
+    private boolean hasFullMember;
 
     private Majority(int voters) {
         this.voters = voters;
@@ -56,6 +57,7 @@ public final class Majority {
                 successes++;
             } else {
                 failures.add(member + ": " + ClusterException.of(failure).getMessage());
+                hasFullMember |= ClusterException.of(failure).code() == ErrorCode.STORAGE;
             }
             isReached = 2 * successes > voters;
             missed = 2 * failures.size() >= voters ? missed() : null;
@@ -72,6 +74,9 @@ public final class Majority {
                 ErrorCode.UNAVAILABLE,
                 "no majority of the " + voters + " members has responded ("
                         + String.join("; ", failures.subList(0, Math.min(MAX_REASONS, failures.size())))
-                        + "); try again, and remove a member that will not return");
+                        + "); "
+                        + (hasFullMember
+                                ? "free space on that disk, and try again"
+                                : "try again, and remove a member that will not return"));
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.json.model.records.ImportedRecords;
+import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
@@ -79,6 +80,24 @@ public final class RecordPolicies {
         return changes.stream()
                 .filter(change -> isWithdrawal(change) && usesReserve(change))
                 .toList();
+    }
+
+    /** Whether a whole commit is applied ahead of earlier ones: if it has an {@link #urgent} change, and all others may use the reserve too. */
+    public boolean isUrgent(List<RecordChange> commit) {
+        return purpose(commit) == Purpose.MAKING_ROOM
+                && urgent(commit).stream()
+                        .anyMatch(
+                                change -> commit.size() == 1 || !change.table().equals(TablePolicies.TABLE));
+    }
+
+    /** Whether a change ends a credential: it is a withdrawal, and neither one of trust in peers nor the rule of a guard. */
+    public boolean isRevocation(RecordChange change) {
+        String table = change.table();
+        return isWithdrawal(change)
+                && !TrustRecord.dependsOn(table)
+                && !table.equals(TrustRecord.ADMISSION_TABLE)
+                && !table.equals(TablePolicies.TABLE)
+                && policies.guardOf(table).isEmpty();
     }
 
     /** Whether there are no records but those that a cleanup leaves. */

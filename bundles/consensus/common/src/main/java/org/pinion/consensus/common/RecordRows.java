@@ -17,12 +17,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Purpose;
@@ -42,8 +45,14 @@ import org.pinion.spi.records.RecordCommit;
  * </pre>
  */
 public final class RecordRows {
-    /** The row that exists while the CRDT's change log lists every record. */
-    public static final String CHANGE_LOG_MARK = "consensus/crdt/records/epochs";
+    /** The row that exists while the CRDT's change log lists every record. Its value ends with the 16 bytes of the log's last position. */
+    public static final String CHANGE_LOG_MARK = "consensus/crdt/records/runs";
+
+    /** The same row for the change log of release 0.3.0 and earlier. */
+    public static final String FORMER_CHANGE_LOG_MARK = "consensus/crdt/records/epochs";
+
+    private static final byte[] IMPORT_POSITION = ascii("consensus/crdt/records-imported");
+    private static final int POSITION_BYTES = 2 * Long.BYTES;
 
     private static final byte[] LIVE = ascii("records/v");
     private static final byte[] DELETED = ascii("records/d");
@@ -152,12 +161,46 @@ public final class RecordRows {
 
     /** Stages a change that needs no merging, as under Raft: a deletion leaves nothing. */
     public static void stage(WriteBatch batch, RecordChange change) {
-        batch.delete(Space.META, ascii(CHANGE_LOG_MARK));
+        stageLogInvalidation(batch);
         if (change.value() == null) {
             batch.delete(Space.META, join(LIVE, change.name()));
         } else {
             stageMergeable(batch, change, 0);
         }
+    }
+
+    /** The CRDT then builds its change log anew, and forgets which records it has had. */
+    private static void stageLogInvalidation(WriteBatch batch) {
+        batch.delete(Space.META, ascii(CHANGE_LOG_MARK)).delete(Space.META, ascii(FORMER_CHANGE_LOG_MARK));
+    }
+
+    /**
+     * The position in a CRDT change log that none of the records is newer than, as 32 hexadecimal digits: the end of this peer's log, or else what
+     * {@link #setImportPosition} has stored.
+     */
+    public static Optional<String> logPosition(Datastore store) {
+        try {
+            return Stream.of(ascii(FORMER_CHANGE_LOG_MARK), ascii(CHANGE_LOG_MARK), IMPORT_POSITION)
+                    .map(key -> store.get(Space.META, key))
+                    .filter(row -> row != null && row.length >= POSITION_BYTES)
+                    .findFirst()
+                    .map(row -> HexFormat.of().formatHex(row, row.length - POSITION_BYTES, row.length));
+        } catch (CorruptDataException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** Durably has the CRDT build its change log anew, from records that are no newer than a {@link #logPosition}. */
+    public static void setImportPosition(Datastore store, String position) {
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM)
+                .put(Space.META, IMPORT_POSITION, HexFormat.of().parseHex(position));
+        stageLogInvalidation(batch);
+        store.write(batch, Datastore.Durability.SYNC);
+    }
+
+    /** Stages the deletion of what {@link #setImportPosition} has stored. */
+    public static void stageImportEnd(WriteBatch batch) {
+        batch.delete(Space.META, IMPORT_POSITION);
     }
 
     /** Durably removes all records and tombstones without reading them. */
@@ -186,7 +229,8 @@ public final class RecordRows {
         if (first != null) {
             batch.deleteRange(Space.META, first, end(LIVE));
         }
-        batch.deleteRange(Space.META, DELETED, end(DELETED)).delete(Space.META, ascii(CHANGE_LOG_MARK));
+        batch.deleteRange(Space.META, DELETED, end(DELETED));
+        stageLogInvalidation(batch);
         store.write(batch, Datastore.Durability.SYNC);
     }
 

@@ -44,6 +44,14 @@ public abstract class StoredRecords
     /** The datastore; it may block for a bounded time. */
     protected abstract Datastore store();
 
+    /** Throws {@code UNAVAILABLE} while a table must not be read. By default every table may. */
+    protected void checkReadable(String table) {}
+
+    private Datastore storeOf(String table) {
+        checkReadable(table);
+        return store();
+    }
+
     /** The feed through which this consensus writes and reports its changes. */
     protected abstract RecordFeed recordFeed();
 
@@ -100,27 +108,29 @@ public abstract class StoredRecords
 
     @Override
     public final Count count(RecordCounter counter, String group) {
-        return recordFeed().counters().count(store(), counter, group);
+        return recordFeed().counters().count(storeOf(counter.table()), counter, group);
     }
 
     @Override
     public final Map<String, Count> counts(RecordCounter counter) {
-        return recordFeed().counters().counts(store(), counter);
+        return recordFeed().counters().counts(storeOf(counter.table()), counter);
     }
 
     @Override
     public final Optional<byte[]> get(String table, String key) {
-        return ClusterRecord.isTable(table) ? RecordRows.value(store(), table, key) : Optional.empty();
+        return ClusterRecord.isTable(table) ? RecordRows.value(storeOf(table), table, key) : Optional.empty();
     }
 
     @Override
     public final Cursor<ClusterRecord> scan(String table, String prefix) {
-        return ClusterRecord.isTable(table) ? RecordRows.records(store(), table, prefix) : Cursor.empty();
+        return ClusterRecord.isTable(table) ? RecordRows.records(storeOf(table), table, prefix) : Cursor.empty();
     }
 
     @Override
     public final Cursor<ClusterRecord> scan(String table, String prefix, String fromKey) {
-        return ClusterRecord.isTable(table) ? RecordRows.records(store(), table, prefix, fromKey) : Cursor.empty();
+        return ClusterRecord.isTable(table)
+                ? RecordRows.records(storeOf(table), table, prefix, fromKey)
+                : Cursor.empty();
     }
 
     @Override
@@ -136,5 +146,10 @@ public abstract class StoredRecords
     @Override
     public final Optional<List<RecordChanges.Change>> changesFrom(long sequence, int limit) {
         return new RecordJournal(store()).changesFrom(sequence, limit);
+    }
+
+    @Override
+    public final Optional<String> logPosition() {
+        return RecordRows.logPosition(store());
     }
 }

@@ -13,11 +13,19 @@
  */
 package org.pinion.json.model.records;
 
+import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
 
-/** A line of {@code GET /records/export}, with the value in base64. */
+/** A line of {@code GET /records/export}, with the value in base64. Under CRDT the first line of each table has {@code logPosition}. */
 public record ExportedRecord(
         String table,
         String key,
-        @DocumentField(format = "byte") String value) implements Document {}
+        @DocumentField(format = "byte") String value,
+        @DocumentField(optional = true) @Nullable String logPosition)
+        implements Document {
+    /** A line without a position. */
+    public ExportedRecord(String table, String key, String value) {
+        this(table, key, value, null);
+    }
+}

@@ -13,94 +13,171 @@
  */
 package org.pinion.consensus.crdt.records;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.Problem;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.toolkit.internal.MemberAgreement;
 
-/** Opens the real {@link RecordLog} to the simulator, which carries its pages without streams. */
+/** The real {@link RecordLog} and {@link RecordCoordinator} for the simulator, which carries their pages without streams. */
 public final class SimulatedRecordLog {
+    private final PeerId self;
     private final RecordLog log;
     private final RecordFeed feed;
+    private final Runnable send;
+    private final RecordCoordinator coordinator;
 
+    /** The sources whose streams have delivered their first page, which a real peer sends even if it has no changes. */
+    private final Set<PeerId> greeted = new HashSet<>();
+
+    private int rewinds;
+
+    /** {@code send} has new pages delivered. */
     public SimulatedRecordLog(
             Datastore store,
             RecordFeed feed,
             PeerId self,
             TrustPolicy policy,
-            Supplier<MemberAgreement> agreement,
-            BooleanSupplier joined) {
-        log = new RecordLog(store, new RecordTrust(self, policy, agreement, joined), feed.counters());
+            Parts parts,
+            Executors executors,
+            BooleanSupplier joined,
+            Runnable send) {
+        this.self = self;
         this.feed = feed;
+        this.send = send;
+        log = new RecordLog(
+                store, new RecordTrust(self, policy, parts.of(MemberAgreement.class)::now, joined), feed.counters());
+        LogAccess access = new LogAccess() {
+            @Override
+            public RecordLog now() {
+                return log;
+            }
+
+            @Override
+            public RecordLog joined() {
+                if (!joined.getAsBoolean()) {
+                    throw new ClusterException(
+                            ErrorCode.UNAVAILABLE, "this peer has not joined its cluster yet; try again");
+                }
+                return log;
+            }
+
+            @Override
+            public void change(Function<RecordLog, List<RecordChange>> task) {
+                changed(task.apply(log));
+                send.run();
+            }
+        };
+        coordinator = new RecordCoordinator(access, new Voters(self, parts, peer -> false), parts, executors);
     }
 
-    public void write(List<RecordChange> changes, long nowMillis) {
-        feed.changed(log.write(changes, nowMillis));
+    private void changed(List<RecordChange> changes) {
+        coordinator.logChanged();
+        feed.changed(changes);
+    }
+
+    public CompletionStage<RecordCommit.Outcome> commit(RecordCommit commit, long nowMillis) {
+        List<LogEntry> entries = log.write(List.of(commit), nowMillis).get(0);
+        changed(LogEntry.changes(entries));
+        send.run();
+        return coordinator.majority().acknowledge(entries, commit.durability());
     }
 
     /** Does what a peer does every few seconds, and returns whether there were provisional changes. */
     public boolean settle() {
         boolean any = log.hasProvisional();
         log.settle(feed::changed);
+        coordinator.logChanged();
         return any;
     }
 
     /** Whether the log of another peer has changes that this one has not read. */
-    public boolean isBehind(PeerId id, SimulatedRecordLog source) {
-        return source.log.hasChangesAfter(log.positionIn(id));
+    public boolean isBehind(SimulatedRecordLog source) {
+        return source.log.hasPageFor(self, log.positionIn(source.self));
     }
 
-    /** Merges the next page of another peer's log. If the disk refuses it, this merges its withdrawals and throws. */
-    public void mergePage(PeerId id, SimulatedRecordLog source) {
-        RecordProtocol.Page page = RecordProtocol.Page.decode(
-                source.log.pageAfter(log.positionIn(id)).encode(RecordProtocol.ID_WITH_ORIGINS));
+    /** Whether another peer would send a page now. */
+    public boolean expectsPage(SimulatedRecordLog source) {
+        if (rewinds != log.progress().rewinds()) {
+            rewinds = log.progress().rewinds();
+            greeted.clear();
+        }
+        return isBehind(source) || !greeted.contains(source.self);
+    }
+
+    /** Merges the next page of another peer's log. If the disk refuses it, this merges the withdrawals of all further pages and throws. */
+    public void mergePage(SimulatedRecordLog source) {
+        RecordProtocol.Page page = source.pageFor(self, log.positionIn(source.self));
         try {
-            feed.changed(log.merge(id, page));
+            changed(log.merge(source.self, page));
+            greeted.add(source.self);
         } catch (ClusterException diskFull) {
-            feed.changed(log.mergeUrgent(id, page));
+            changed(log.mergeUrgent(source.self, page));
+            while (!page.isLast()) {
+                page = source.pageFor(self, page.position());
+                changed(log.mergeUrgent(source.self, page));
+            }
             throw diskFull;
         }
     }
 
-    /** A real peer responds to the first request of a stream even if it has no changes. */
-    public void greet(PeerId id, SimulatedRecordLog source) {
-        if (!isBehind(id, source)) {
-            log.progress().mergedToEnd(id, log.positionIn(id));
-        }
+    private RecordProtocol.Page pageFor(PeerId reader, LogPosition position) {
+        return RecordProtocol.Page.decode(log.pageFor(reader, position).encode(RecordProtocol.ID_WITH_COMMITS));
     }
 
-    /** Starts the real majority writes and read barriers. {@code beforeUse} throws while the peer may not use them. */
-    public Quorum serve(PeerId self, Parts parts, Runnable beforeUse) {
-        RecordMajority majority = new RecordMajority(
-                self,
-                parts,
-                () -> {
-                    beforeUse.run();
-                    return log.progress();
-                },
-                peer -> false);
-        majority.serve();
-        return new Quorum(
-                majority::catchUp,
-                majority::replicate,
-                majority::acknowledge,
-                () -> 1 + majority.otherVoters().size());
+    /** The stream from a peer has ended, so the next one begins with a page. */
+    public void disconnected(PeerId source) {
+        greeted.remove(source);
     }
 
-    /** The methods of {@link RecordMajority}. */
-    public record Quorum(
-            Supplier<CompletionStage<Void>> catchUp,
-            Supplier<CompletionStage<Void>> replicate,
-            Function<RecordCommit.Durability, CompletionStage<RecordCommit.Outcome>> acknowledge,
-            Supplier<Integer> voters) {}
+    public boolean hasReceived() {
+        return log.hasReceived();
+    }
+
+    /** Whether this peer still has to check its records against those of another. */
+    public boolean isResynchronizingWith(PeerId source) {
+        return log.storage().catchUp().resyncSources().contains(source);
+    }
+
+    public CompletionStage<Void> catchUp() {
+        return coordinator.majority().catchUp();
+    }
+
+    public CompletionStage<Void> replicate() {
+        return coordinator.majority().replicate();
+    }
+
+    public CompletionStage<RecordReader> barrier(RecordReader local) {
+        return coordinator.barrier(local);
+    }
+
+    public boolean isBehind() {
+        return coordinator.isBehind();
+    }
+
+    public void checkComplete(String table) {
+        coordinator.checkComplete(table, log.storage().store());
+    }
+
+    public int voters() {
+        return coordinator.voters().count();
+    }
+
+    public List<Problem> problems() {
+        return coordinator.problems();
+    }
 }

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -30,9 +31,9 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.pinion.common.Waits;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
-import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
@@ -88,6 +89,7 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
     private static final String BEHIND = "records-behind";
     private static final Duration BEHIND_PATIENCE = Duration.ofMinutes(1);
     private static final Duration REOPEN_DELAY = Duration.ofSeconds(10);
+    private static final Duration LANE_TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_TASKS = 1024;
     private static final String STARTING =
             "cluster records are unavailable while the consensus or the datastore is starting; try again";
@@ -103,7 +105,7 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
     private final Part<MemberAgreement> agreement;
     private final PendingRecords pending;
     private final LastingProblem behind;
-    private final RecordMajority majority;
+    private final RecordCoordinator coordinator;
 
     @Reference(policy = ReferencePolicy.DYNAMIC, cardinality = ReferenceCardinality.MULTIPLE)
     private volatile List<RecordListener> listeners = List.of();
@@ -139,8 +141,8 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
         cluster = parts.of(NamedCluster.class);
         config = parts.of(ClusterConfig.class);
         agreement = parts.of(MemberAgreement.class);
-        majority = new RecordMajority(host.id(), parts, this::progress, this::runsAnotherProgram);
-        majority.serve();
+        coordinator = new RecordCoordinator(
+                new OpenLog(), new Voters(host.id(), parts, this::runsAnotherProgram), parts, executors);
         Part<JoinState> join = parts.of(JoinState.class);
         join.listen(() -> awaitJoin(join.now()));
         awaitJoin(join.now());
@@ -166,7 +168,7 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
     @Override
     public boolean hasReceived() {
         RecordReplica running = replica;
-        return running != null && running.isComplete();
+        return running != null && running.log().hasReceived();
     }
 
     @Override
@@ -212,7 +214,8 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
             replica = new RecordReplica(
                     new RecordSession(lane, log, now.trust(), now.cluster().name(), executors::nanoTime, () -> joined),
                     host,
-                    feed);
+                    feed,
+                    coordinator::logChanged);
             used = now;
         } catch (RuntimeException e) {
             openFailure = "the cluster records cannot be opened: "
@@ -242,20 +245,56 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
         return store == null || policy == null || named == null ? null : new Dependencies(store, policy, named);
     }
 
-    private boolean write(List<RecordCommit> commits) {
+    private RecordReplica running() {
         RecordReplica running = replica;
         if (running == null) {
             throw PendingRecords.stopping();
         }
-        if (!commits.get(0).conditions().stream().allMatch(condition -> RecordRows.holds(store(), condition))) {
-            return false;
+        return running;
+    }
+
+    private List<List<LogEntry>> write(List<RecordCommit> commits) {
+        RecordReplica running = running();
+        List<List<LogEntry>> written =
+                running.log().write(commits, executors.clock().millis());
+        running.changed(
+                written.stream().flatMap(List::stream).map(LogEntry::change).toList());
+        return written;
+    }
+
+    private final class OpenLog implements LogAccess {
+        @Override
+        public @Nullable RecordLog now() {
+            RecordReplica running = replica;
+            return running == null ? null : running.log();
         }
-        running.write(
-                commits.stream()
-                        .flatMap(commit -> RecordChange.of(commit).stream())
-                        .toList(),
-                executors.clock().millis());
-        return true;
+
+        @Override
+        public RecordLog joined() {
+            RecordLog log = now();
+            if (log == null || !joined) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        unavailable().orElse("this peer has not joined its cluster yet; try again"));
+            }
+            return log;
+        }
+
+        @Override
+        public void change(Function<RecordLog, List<RecordChange>> task) {
+            CompletableFuture<Void> turn = new CompletableFuture<>();
+            CompletionStage<Void> done =
+                    turn.thenRun(() -> running().changed(task.apply(running().log())));
+            if (!lane.executeAlways(() -> turn.complete(null))) {
+                throw PendingRecords.stopping();
+            }
+            Waits.await(done, LANE_TIMEOUT, "the log of the cluster records");
+        }
+    }
+
+    @Override
+    protected void checkReadable(String table) {
+        coordinator.checkComplete(table, store());
     }
 
     @Override
@@ -271,14 +310,12 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
     @Override
     protected CompletionStage<RecordCommit.Outcome> submit(RecordCommit commit) {
         return pending.submit(commit)
-                .thenCompose(stored -> stored
-                        ? majority.acknowledge(commit.durability())
-                        : CompletableFuture.completedFuture(RecordCommit.Outcome.REJECTED));
+                .thenCompose(entries -> coordinator.majority().acknowledge(entries, commit.durability()));
     }
 
     @Override
     public CompletionStage<RecordReader> barrier() {
-        return catchUp().thenApply(done -> RecordReader.of(this));
+        return coordinator.barrier(RecordReader.of(this));
     }
 
     @Override
@@ -288,17 +325,7 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
 
     @Override
     public boolean isBehind() {
-        RecordReplica running = replica;
-        return running != null && running.status().failure() != null;
-    }
-
-    private LogProgress progress() {
-        RecordReplica running = replica;
-        if (running == null || !joined) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, unavailable().orElse("this peer has not joined its cluster yet; try again"));
-        }
-        return running.progress();
+        return coordinator.isBehind();
     }
 
     private boolean runsAnotherProgram(PeerId peer) {
@@ -309,17 +336,17 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
 
     @Override
     public CompletionStage<Void> catchUp() {
-        return majority.catchUp();
+        return coordinator.majority().catchUp();
     }
 
     @Override
     public CompletionStage<Void> replicate() {
-        return majority.replicate();
+        return coordinator.majority().replicate();
     }
 
     @Override
     public int voters() {
-        return 1 + majority.otherVoters().size();
+        return coordinator.voters().count();
     }
 
     @Override
@@ -339,7 +366,10 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
     @Override
     public List<Problem> problems() {
         RecordReplica running = replica;
-        return behind.look(running == null ? openFailure : running.status().failure());
+        String failure = running == null ? openFailure : running.status().failure();
+        List<Problem> problems = new ArrayList<>(behind.look(failure == null ? coordinator.resyncFailure() : failure));
+        problems.addAll(coordinator.problems());
+        return problems;
     }
 
     @Override

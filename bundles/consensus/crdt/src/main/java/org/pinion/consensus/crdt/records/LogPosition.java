@@ -13,10 +13,12 @@
  */
 package org.pinion.consensus.crdt.records;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import org.pinion.ipld.multiformats.Varint;
 
 /**
- * How far a peer's change log has been read.
+ * A place in a peer's change log: how far it has been read, or where a change was first written, which is that change's <em>dot</em>.
  *
  * @param epoch the log's newest epoch at that time; see {@link LogEpochs}
  * @param sequence the number of the last change that was read
@@ -35,5 +37,19 @@ record LogPosition(long epoch, long sequence) {
             throw new IllegalArgumentException("the position in the change log is truncated or negative");
         }
         return new LogPosition(in.getLong(), in.getLong());
+    }
+
+    /** Writes the epoch as u64, and the sequence number as a varint. */
+    void writeCompact(ByteArrayOutputStream out) {
+        out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(epoch).array());
+        out.writeBytes(Varint.encode(sequence));
+    }
+
+    /** Throws {@link IllegalArgumentException} if it is malformed. */
+    static LogPosition readCompact(ByteBuffer in) {
+        if (in.remaining() <= Long.BYTES) {
+            throw new IllegalArgumentException("the position in the change log is truncated");
+        }
+        return new LogPosition(in.getLong(), Varint.read(in));
     }
 }

@@ -14,12 +14,15 @@
 package org.pinion.consensus.crdt.records;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -32,7 +35,9 @@ final class LogProgress {
 
     private final Map<PeerId, LogPosition> merged = new HashMap<>();
     private final Set<Wait> waits = new LinkedHashSet<>();
-    private volatile End end = new End(0, 0, 0);
+    private final Map<PeerId, ClusterException> stalls = new ConcurrentHashMap<>();
+    private volatile End end = End.NONE;
+    private int rewinds;
 
     /**
      * The end of a log at one moment.
@@ -41,6 +46,13 @@ final class LogProgress {
      * @param nextEpoch that of the changes that its peer writes from now on
      */
     record End(long epoch, long nextEpoch, long sequence) {
+        static final End NONE = new End(0, 0, 0);
+
+        /** Whether a dot belongs to a change that this log's peer has written later. */
+        boolean precedes(LogPosition dot) {
+            return (dot.epoch() == epoch || dot.epoch() == nextEpoch) && dot.sequence() > sequence;
+        }
+
         boolean isReachedBy(@Nullable LogPosition reader) {
             return sequence == 0
                     || (reader != null
@@ -59,16 +71,58 @@ final class LogProgress {
         end = now;
     }
 
-    /** Takes only a position at the end of a log. One before it may have passed the old entry of a record, and not reached the new one. */
-    void mergedToEnd(PeerId source, LogPosition position) {
+    /** Only a page at the end of a log counts. One before it may have passed the old entry of a record, and not reached the new one. */
+    void merged(PeerId source, RecordProtocol.Page page) {
+        stalls.remove(source);
+        if (!page.isLast()) {
+            return;
+        }
         List<Wait> over;
         synchronized (this) {
-            merged.put(source, position);
+            merged.put(source, page.position());
             over = waits.stream()
-                    .filter(wait -> wait.source.equals(source) && wait.end.isReachedBy(position))
+                    .filter(wait -> wait.source.equals(source) && wait.end.isReachedBy(page.position()))
                     .toList();
         }
         over.forEach(wait -> wait.done.complete(null));
+    }
+
+    /** The disk has refused a page of a source. Waits for its log fail at once until a page is merged. */
+    void stalled(PeerId source, ClusterException reason) {
+        List<Wait> over;
+        synchronized (this) {
+            stalls.put(source, reason);
+            over = waits.stream().filter(wait -> wait.source.equals(source)).toList();
+        }
+        over.forEach(wait -> wait.done.completeExceptionally(reason));
+    }
+
+    Set<PeerId> stalledSources() {
+        return Collections.unmodifiableSet(stalls.keySet());
+    }
+
+    /** The positions in all other logs have been reset. */
+    synchronized void rewound() {
+        merged.clear();
+        rewinds++;
+    }
+
+    /** How often that has happened. A stream that is older than the last time has to begin again. */
+    synchronized int rewinds() {
+        return rewinds;
+    }
+
+    /** Whether this peer has reached the end of a log at some time since it opened its own, or last reset its positions. */
+    synchronized boolean hasReachedEnd(PeerId source) {
+        return merged.containsKey(source);
+    }
+
+    synchronized boolean anyReachedEnd(Predicate<PeerId> sources) {
+        return merged.keySet().stream().anyMatch(sources);
+    }
+
+    synchronized boolean hasMerged(PeerId source, End wanted) {
+        return wanted.isReachedBy(merged.get(source));
     }
 
     /** Completes when another peer's log has been merged up to an end, and fails after the timeout. */
@@ -77,6 +131,10 @@ final class LogProgress {
         synchronized (this) {
             if (wanted.isReachedBy(merged.get(source))) {
                 return CompletableFuture.completedFuture(null);
+            }
+            ClusterException stall = stalls.get(source);
+            if (stall != null) {
+                return CompletableFuture.failedFuture(stall);
             }
             if (waits.size() >= MAX_WAITS) {
                 return CompletableFuture.failedFuture(
@@ -87,6 +145,9 @@ final class LogProgress {
         return ThreadClock.current().orTimeout(wait.done, timeout).handle((done, late) -> {
             synchronized (this) {
                 waits.remove(wait);
+            }
+            if (late instanceof ClusterException stall) {
+                throw stall;
             }
             if (late != null) {
                 throw new ClusterException(

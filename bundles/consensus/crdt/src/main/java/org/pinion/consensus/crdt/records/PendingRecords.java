@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Lane;
@@ -29,25 +28,27 @@ final class PendingRecords {
     private static final int MAX_BYTES = 16 << 20;
 
     private final Lane lane;
-    private final Predicate<List<RecordCommit>> writer;
+    private final Writer writer;
     private List<Pending> queue = new ArrayList<>();
     private int writes;
     private int bytes;
 
-    private record Pending(RecordCommit commit, CompletableFuture<Boolean> stored) {}
+    private record Pending(RecordCommit commit, CompletableFuture<List<LogEntry>> stored) {}
 
-    /**
-     * {@code writer} runs on the lane, and throws if the commits were not written. It gets a commit with conditions alone, and returns whether
-     * they held.
-     */
-    PendingRecords(Lane lane, Predicate<List<RecordCommit>> writer) {
+    /** Writes commits on the lane as {@link RecordLog#write} does, and throws if they were not written. */
+    @FunctionalInterface
+    interface Writer {
+        List<List<LogEntry>> write(List<RecordCommit> commits);
+    }
+
+    PendingRecords(Lane lane, Writer writer) {
         this.lane = lane;
         this.writer = writer;
     }
 
-    /** Completes with true when the commit is durable here, and with false if a condition did not hold. */
-    CompletionStage<Boolean> submit(RecordCommit commit) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
+    /** Completes with its entries when the commit is durable here, or with none if a condition did not hold. */
+    CompletionStage<List<LogEntry>> submit(RecordCommit commit) {
+        CompletableFuture<List<LogEntry>> done = new CompletableFuture<>();
         boolean first;
         synchronized (this) {
             if (writes >= MAX_WRITES || bytes >= MAX_BYTES) {
@@ -79,7 +80,7 @@ final class PendingRecords {
                 ErrorCode.UNAVAILABLE, "the record was not written: the consensus or the datastore is stopping");
     }
 
-    private void drain(Predicate<List<RecordCommit>> target) {
+    private void drain(Writer target) {
         List<Pending> taken;
         synchronized (this) {
             taken = queue;
@@ -101,10 +102,10 @@ final class PendingRecords {
         return pending.commit.conditions().isEmpty();
     }
 
-    private static void write(Predicate<List<RecordCommit>> target, List<Pending> group) {
-        boolean stored;
+    private static void write(Writer target, List<Pending> group) {
+        List<List<LogEntry>> stored;
         try {
-            stored = target.test(group.stream().map(Pending::commit).toList());
+            stored = target.write(group.stream().map(Pending::commit).toList());
         } catch (RuntimeException e) {
             ClusterException failure = ClusterException.of(e);
             if (failure.code() == ErrorCode.STORAGE && group.size() > 1) {
@@ -115,6 +116,8 @@ final class PendingRecords {
             }
             return;
         }
-        group.forEach(pending -> pending.stored.complete(stored));
+        for (int i = 0; i < group.size(); i++) {
+            group.get(i).stored.complete(stored.get(i));
+        }
     }
 }

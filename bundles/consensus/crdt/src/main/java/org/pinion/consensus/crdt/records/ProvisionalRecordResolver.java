@@ -13,60 +13,51 @@
  */
 package org.pinion.consensus.crdt.records;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 import org.pinion.consensus.common.RecordChange;
-import org.pinion.consensus.common.RecordCounters;
-import org.pinion.consensus.common.RecordRows;
+import org.pinion.consensus.crdt.records.LogBatch.Version;
 import org.pinion.consensus.crdt.records.ProvisionalRecords.Mark;
+import org.pinion.consensus.crdt.records.RecordLogRows.Logged;
 import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.TrustRecord;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the provisional state of changes: reverts those of removed peers, and confirms the others. Confined to the lane of the {@link RecordLog}. */
+/**
+ * Ends the provisional state of changes: reverts those of removed peers, and confirms the others. It follows the log, so no commit is split.
+ * Confined to the lane of the {@link RecordLog}.
+ */
 final class ProvisionalRecordResolver {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
 
-    private final Datastore store;
-    private final RecordLogRows rows;
+    private final LogStorage storage;
     private final ProvisionalRecords provisional;
-    private int rewinds;
 
-    private final RecordCounters counters;
-
-    ProvisionalRecordResolver(
-            Datastore store, RecordLogRows rows, ProvisionalRecords provisional, RecordCounters counters) {
-        this.counters = counters;
-        this.store = store;
-        this.rows = rows;
-        this.provisional = provisional;
-    }
-
-    /** How often a revert has reset the positions in the logs of the other peers. */
-    int rewinds() {
-        return rewinds;
+    ProvisionalRecordResolver(LogStorage storage) {
+        this.storage = storage;
+        provisional = storage.provisional();
     }
 
     /** {@code reverted} receives the changes that took effect. */
     void revertRemovedOrigins(Consumer<List<RecordChange>> reverted) {
-        revert(voidOrigins(), reverted);
+        Set<PeerId> origins = voidOrigins();
+        finish(origins, entry -> false, this::revert, changes -> {
+            LOG.warn("reverted {} changes of cluster records that {} made after a removal", changes.size(), origins);
+            reverted.accept(changes);
+        });
     }
 
     /** The origins that were removed, and the peers that only those have admitted. */
     private Set<PeerId> voidOrigins() {
-        Set<PeerId> origins = new HashSet<>(Removals.read(store).accepted().keySet());
+        Set<PeerId> origins =
+                new HashSet<>(Removals.read(storage.store()).accepted().keySet());
         origins.retainAll(provisional.origins());
         for (boolean grown = !origins.isEmpty(); grown; ) {
             grown = false;
@@ -79,75 +70,84 @@ final class ProvisionalRecordResolver {
     }
 
     /** A reverted change may have won over one of another peer, so all logs are read again. */
-    private void revert(Set<PeerId> origins, Consumer<List<RecordChange>> reverted) {
-        finish(
-                origins,
-                (batch, mark, current, sequence) -> {
-                    RecordChange replaced = mark.replaced();
-                    if (replaced == null) {
-                        RecordRows.stageErasure(batch, mark.name());
-                        return new RecordChange(current.table(), current.key(), null, 0);
-                    }
-                    rows.stage(batch, replaced, sequence);
-                    return replaced;
-                },
-                changes -> {
-                    rewinds++;
-                    LOG.warn(
-                            "reverted {} changes of cluster records that {} made after a removal",
-                            changes.size(),
-                            origins);
-                    reverted.accept(changes);
-                });
+    private void revert(LogBatch batch, List<Logged> entries) {
+        for (Logged logged : entries) {
+            Version current = logged.entry().superseded()
+                    ? null
+                    : batch.current(logged.entry().change());
+            if (current == null) {
+                batch.removeEntry(logged.sequence());
+            } else {
+                batch.revert(current);
+            }
+        }
+        storage.rows().stageRewind(batch.rows());
+        batch.afterWrite(storage.rows().progress()::rewound);
+    }
+
+    /** Makes all changes of some origins final. */
+    void confirm(Set<PeerId> origins) {
+        finish(origins, entry -> false, ProvisionalRecordResolver::confirm, changes -> {});
+    }
+
+    /** Makes the changes of an origin final, except those that it has written after an end of its log. */
+    void confirm(PeerId origin, LogProgress.End end) {
+        finish(Set.of(origin), entry -> end.precedes(entry.dot()), ProvisionalRecordResolver::confirm, changes -> {});
     }
 
     /** Logs the changes again, which tells the other peers that they are final. */
-    void confirm(Set<PeerId> origins) {
-        finish(
-                origins,
-                (batch, mark, current, sequence) -> {
-                    rows.stage(batch, current, sequence);
-                    return null;
-                },
-                changes -> {});
-    }
-
-    /** What becomes of a provisional change. */
-    @FunctionalInterface
-    private interface Outcome {
-        /** Stages the record's final version, and returns it unless it is the current one. */
-        @Nullable
-        RecordChange stage(WriteBatch batch, Mark mark, RecordChange current, long sequence);
-    }
-
-    /** Removes the marks of some origins, in batches. */
-    private void finish(Set<PeerId> origins, Outcome outcome, Consumer<List<RecordChange>> changed) {
-        if (Collections.disjoint(origins, provisional.origins())) {
-            return;
+    private static void confirm(LogBatch batch, List<Logged> entries) {
+        for (Logged logged : entries) {
+            LogEntry entry = logged.entry().withOrigin(null);
+            Version current = batch.current(entry.change());
+            if (current != null && !entry.superseded()) {
+                batch.move(entry, current);
+                continue;
+            }
+            batch.removeEntry(logged.sequence());
+            Mark mark = current == null ? null : current.mark();
+            RecordChange lastFinal = mark == null ? null : mark.replaced();
+            if (current != null
+                    && mark != null
+                    && (lastFinal == null || entry.change().supersedes(lastFinal))) {
+                batch.setLastFinal(current, entry.change());
+            }
+            if (entry.grouped() || mark != null) {
+                batch.appendSuperseded(entry);
+            }
         }
-        try (Cursor<Mark> marks = provisional.all().filter(mark -> origins.contains(mark.origin()))) {
-            for (Mark mark = marks.next(); mark != null; ) {
-                WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
-                List<RecordChange> changes = new ArrayList<>();
-                long last = rows.lastSequence();
-                for (; mark != null && batch.bytes() < RecordLogRows.BATCH_BYTES; mark = marks.next()) {
-                    provisional.stageRemoval(batch, mark.name());
-                    RecordRows.Stored current = rows.stored(mark.name());
-                    if (current != null) {
-                        rows.stageRemoval(batch, current.sequence());
-                        Optional.ofNullable(outcome.stage(batch, mark, current.change(), ++last))
-                                .ifPresent(changes::add);
-                    }
-                }
-                if (changes.isEmpty()) {
-                    rows.commit(batch, last);
-                } else {
-                    rows.stageRewind(batch);
-                    long end = last;
-                    counters.write(store, batch, changes, () -> rows.commit(batch, end));
+    }
+
+    /** Passes the entries of some origins to an outcome, in batches, up to the first that {@code isTooLate}. */
+    private void finish(
+            Set<PeerId> origins,
+            Predicate<LogEntry> isTooLate,
+            BiConsumer<LogBatch, List<Logged>> outcome,
+            Consumer<List<RecordChange>> changed) {
+        long last = storage.rows().lastSequence();
+        for (long after = provisional.firstSequence(origins) - 1; after < last; ) {
+            RecordLogRows.Slice slice = storage.read(after, last, RecordLogRows.BATCH_BYTES);
+            List<Logged> own = slice.logged().stream()
+                    .filter(logged -> logged.entry().origin() != null
+                            && origins.contains(logged.entry().origin()))
+                    .toList();
+            List<Logged> due = own.stream()
+                    .takeWhile(logged -> !isTooLate.test(logged.entry()))
+                    .toList();
+            if (!due.isEmpty()) {
+                LogBatch batch = storage.newBatch();
+                outcome.accept(batch, due);
+                batch.requireDurability();
+                List<RecordChange> changes = batch.write(Purpose.MAKING_ROOM);
+                if (!changes.isEmpty()) {
                     changed.accept(changes);
                 }
             }
+            if (due.size() < own.size()) {
+                provisional.settledBefore(origins, own.get(due.size()).sequence());
+                return;
+            }
+            after = slice.through();
         }
         provisional.forget(origins);
     }

@@ -17,18 +17,20 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.RecordCommit;
 
 /**
  * Marks the records whose current version came from a peer that may have been removed, and keeps their last final version. Confined to the
@@ -43,50 +45,75 @@ final class ProvisionalRecords {
 
     private final Datastore store;
 
-    /** Includes the origins of all marks. */
-    private final Set<PeerId> origins = new HashSet<>();
+    /** For the origins of all marks, a sequence number before which the log has none of their entries. Any thread may read it. */
+    private final Map<PeerId, Long> firstSequences = new ConcurrentHashMap<>();
 
     /** {@code replaced} is null if the record had neither a final version nor a tombstone. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Mark(byte[] name, PeerId origin, @Nullable RecordChange replaced) {}
 
-    ProvisionalRecords(Datastore store) {
+    ProvisionalRecords(Datastore store, RecordLogRows rows) {
         this.store = store;
-        all().forEach(mark -> origins.add(mark.origin()));
+        CorruptDataException.skipIn(CrdtRows.scan(store, Space.META, PREFIX)).forEach(row -> {
+            Mark mark = decode(CrdtRows.suffix(row.key(), PREFIX), row.value());
+            RecordRows.Stored stored = rows.stored(mark.name());
+            if (stored != null) {
+                // Superseded entries of its commit may precede it.
+                firstSequences.merge(
+                        mark.origin(), Math.max(1, stored.sequence() - RecordCommit.MAX_WRITES), Math::min);
+            }
+        });
     }
 
+    /** Thread-safe. */
     Set<PeerId> origins() {
-        return Collections.unmodifiableSet(origins);
+        return Collections.unmodifiableSet(firstSequences.keySet());
+    }
+
+    /** Where the entries of some origins begin in the log; {@link Long#MAX_VALUE} if they have none. */
+    long firstSequence(Set<PeerId> origins) {
+        return origins.stream()
+                .mapToLong(origin -> firstSequences.getOrDefault(origin, Long.MAX_VALUE))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Call it once the entries of these origins before a sequence number are final or reverted. */
+    void settledBefore(Set<PeerId> origins, long sequence) {
+        origins.forEach(origin -> firstSequences.replace(origin, sequence));
     }
 
     /** Call it once the removal of all marks of these origins is written. */
     void forget(Set<PeerId> settled) {
-        origins.removeAll(settled);
+        settled.forEach(firstSequences::remove);
+    }
+
+    /** The origin of the current version of a record; null if it is final. */
+    @Nullable
+    PeerId originOf(byte[] name) {
+        Mark mark = find(name);
+        return mark == null ? null : mark.origin();
     }
 
     @Nullable
     Mark find(byte[] name) {
         try {
-            byte[] row = origins.isEmpty() ? null : store.get(Space.META, key(name));
+            byte[] row = firstSequences.isEmpty() ? null : store.get(Space.META, key(name));
             return row == null ? null : decode(name, row);
         } catch (CorruptDataException reportedByTheStore) {
             return null;
         }
     }
 
-    Cursor<Mark> all() {
-        return CorruptDataException.skipIn(CrdtRows.scan(store, Space.META, PREFIX))
-                .map(row -> decode(CrdtRows.suffix(row.key(), PREFIX), row.value()));
-    }
-
-    void stage(WriteBatch batch, Mark mark) {
+    /** {@code sequence} is that of the marked version. */
+    void stage(WriteBatch batch, Mark mark, long sequence) {
         ByteArrayOutputStream row = new ByteArrayOutputStream();
-        RecordProtocol.writeOrigin(mark.origin(), row);
+        LogEntry.writeOrigin(mark.origin(), row);
         if (mark.replaced() != null) {
             row.writeBytes(mark.replaced().encode());
         }
         batch.put(Space.META, key(mark.name()), row.toByteArray());
-        origins.add(mark.origin());
+        firstSequences.merge(mark.origin(), sequence, Math::min);
     }
 
     void stageRemoval(WriteBatch batch, byte[] name) {
@@ -95,7 +122,7 @@ final class ProvisionalRecords {
 
     private static Mark decode(byte[] name, byte[] row) {
         ByteBuffer in = ByteBuffer.wrap(row);
-        PeerId origin = Objects.requireNonNull(RecordProtocol.readOrigin(in));
+        PeerId origin = Objects.requireNonNull(LogEntry.readOrigin(in));
         return new Mark(name, origin, in.hasRemaining() ? RecordChange.decode(in) : null);
     }
 

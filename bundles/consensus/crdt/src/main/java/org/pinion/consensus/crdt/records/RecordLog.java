@@ -14,143 +14,202 @@
 package org.pinion.consensus.crdt.records;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BoundedMap;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordCounters;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
-import org.pinion.consensus.crdt.records.ProvisionalRecords.Mark;
-import org.pinion.consensus.crdt.records.RecordProtocol.Entry;
 import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.records.RecordCommit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Writes and merges this peer's records, and serves their {@linkplain RecordLogRows change log}. Changes from other peers are logged too,
  * so they spread through intermediate peers. While a member may have removed their origin they are
- * {@linkplain ProvisionalRecords provisional}: they are in force, but a removal of that peer reverts them. Confined to one lane.
+ * {@linkplain ProvisionalRecords provisional}: they are in force, but a removal of that peer reverts them. Confined to one lane, except where
+ * a method says otherwise.
  */
 final class RecordLog {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
+    private static final int MAX_OBSERVED_CLOCKS = 16_384;
 
-    private final Datastore store;
+    private final LogStorage storage;
     private final RecordTrust trust;
     private final RecordLogRows rows;
-    private final ProvisionalRecords provisional;
     private final ProvisionalRecordResolver resolver;
 
-    private final RecordCounters counters;
+    /** For each source, the dots of the pages since the last one that reached the end of its log. */
+    private final Map<PeerId, VersionVector> seenSinceEnd = new HashMap<>();
+
+    /** The peers that have sent deleted records, and have not been asked yet to check theirs. */
+    private final Set<PeerId> outdatedReaders = new HashSet<>();
+
+    /** The clocks of the versions that were read at other members, by table and key. A change of such a record has to win over them. */
+    private final Map<List<String>, Long> observedClocks =
+            Collections.synchronizedMap(new BoundedMap<>(MAX_OBSERVED_CLOCKS, false));
+
+    private volatile boolean hasReceived;
 
     RecordLog(Datastore store, RecordTrust trust, RecordCounters counters) {
-        this.counters = counters;
-        this.store = store;
         this.trust = trust;
-        rows = new RecordLogRows(store);
-        provisional = new ProvisionalRecords(store);
-        resolver = new ProvisionalRecordResolver(store, rows, provisional, counters);
+        storage = LogStorage.open(store, counters);
+        rows = storage.rows();
+        resolver = new ProvisionalRecordResolver(storage);
     }
 
     /**
-     * Writes this peer's own changes durably. Each gets a clock above the one of the version that it replaces, so it wins over
-     * everything that this peer has seen, however wrong any wall clock is. The wall clock only orders concurrent changes.
+     * Writes this peer's own commits durably, and returns the entries of each. Each change gets a clock above the one of the version that it
+     * replaces, so it wins over everything that this peer has seen, however wrong any wall clock is. The wall clock only orders concurrent
+     * changes.
+     *
+     * @param commits one that has conditions comes alone, and has no entries if they do not hold
      */
-    List<RecordChange> write(List<RecordChange> changes, long nowMillis) {
+    List<List<LogEntry>> write(List<RecordCommit> commits, long nowMillis) {
+        if (!commits.get(0).conditions().stream().allMatch(condition -> RecordRows.holds(storage.store(), condition))) {
+            return List.of(List.of());
+        }
         // What this peer has accepted from a peer before removing it stands, and precedes the removal in the log.
-        resolver.confirm(changes.stream()
-                .filter(RecordLog::isRemoval)
+        resolver.confirm(commits.stream()
+                .flatMap(commit -> commit.writes().stream())
+                .filter(write -> isRemoval(write.table(), write.value()))
                 .flatMap(removal -> TrustRecord.ofRemoval(removal.key()).stream())
                 .map(TrustRecord::peer)
                 .collect(Collectors.toSet()));
-        return apply(
-                new WriteBatch(),
-                changes.stream().map(change -> new Entry(change, null)).toList(),
-                (change, old) -> change.at(Math.max(nowMillis, old == null ? 1 : Math.addExact(old.clock(), 1))));
-    }
-
-    /** Merges a page of another peer's log durably, and returns the changes that took effect. */
-    List<RecordChange> merge(PeerId source, RecordProtocol.Page page) {
-        List<RecordChange> changes = List.of();
-        if (!page.entries().isEmpty() || !page.position().equals(positionIn(source))) {
-            WriteBatch batch = new WriteBatch();
-            rows.stagePosition(batch, source, page.position());
-            changes = revertAfter(apply(batch, accepted(source, page), RecordLog::newer));
-        }
-        if (page.isLast()) {
-            rows.progress().mergedToEnd(source, page.position());
-        }
-        return changes;
-    }
-
-    /** Thread-safe. */
-    LogProgress progress() {
-        return rows.progress();
-    }
-
-    /** Merges only the withdrawals of a page. The position stays, so the page is read again. */
-    List<RecordChange> mergeUrgent(PeerId source, RecordProtocol.Page page) {
-        Set<RecordChange> urgent = new HashSet<>(new RecordPolicies(store).urgent(page.changes()));
-        List<Entry> entries = accepted(source, page).stream()
-                .filter(entry -> urgent.contains(entry.change()))
+        LogBatch batch = storage.newBatch();
+        List<List<LogEntry>> written = commits.stream()
+                .map(commit -> stage(batch, RecordChange.of(commit), nowMillis))
                 .toList();
-        return entries.isEmpty() ? List.of() : revertAfter(apply(new WriteBatch(), entries, RecordLog::newer));
+        batch.write();
+        return written;
     }
 
-    /** The entries to merge, with the origins that they have here. One that is left out is sent again if it becomes final. */
-    private List<Entry> accepted(PeerId source, RecordProtocol.Page page) {
-        PeerId direct = trust.isCertain() ? null : source;
-        Set<String> admitted = new HashSet<>();
-        Set<PeerId> removed = trust.removalsApply() && page.entries().stream().anyMatch(entry -> entry.origin() != null)
-                ? Removals.read(store).accepted().keySet()
-                : Set.of();
-        List<Entry> entries = new ArrayList<>();
-        for (Entry entry : page.entries()) {
-            RecordChange change = entry.change();
-            PeerId origin = entry.origin();
-            // An origin without trust may have been admitted by a removed peer.
-            boolean skipped = origin != null
-                    && !removed.isEmpty()
-                    && (removed.contains(origin) || !(trust.accepts(origin) || admitted.contains(origin.toString())));
-            if (!skipped) {
-                boolean isFinal =
-                        Objects.equals(origin, trust.self()) || !trust.removalsApply() || isRevocation(change);
-                PeerId from = origin == null ? direct : origin;
-                entries.add(new Entry(change, isFinal ? null : from));
-                if (change.table().equals(TrustRecord.TABLE)) {
-                    admitted.add(change.key());
-                }
-            }
+    private List<LogEntry> stage(LogBatch batch, List<RecordChange> commit, long nowMillis) {
+        LogPosition dot = batch.nextDot();
+        List<LogEntry> entries = new ArrayList<>();
+        for (RecordChange change : commit) {
+            LogBatch.Version old = batch.current(change);
+            long replaced = Math.max(
+                    old == null
+                            ? storage.history().highestClock()
+                            : old.change().clock(),
+                    observedClocks.getOrDefault(List.of(change.table(), change.key()), 0L));
+            LogEntry entry = new LogEntry(
+                    change.at(Math.max(nowMillis, Math.addExact(replaced, 1))), dot, commit.size() > 1, false, null);
+            batch.apply(entry, old);
+            entries.add(entry);
         }
         return entries;
     }
 
-    /** A revocation may be older than the removal of its origin, and reverting it would let a token in again. */
-    private static boolean isRevocation(RecordChange change) {
-        return change.table().equals(Users.REVOCATIONS_TABLE) && change.value() != null;
+    /** Notes a version that was read at another member. Thread-safe. */
+    void observed(RecordChange version) {
+        observedClocks.merge(List.of(version.table(), version.key()), version.clock(), Math::max);
     }
 
-    private static boolean isRemoval(RecordChange change) {
-        return change.table().equals(TrustRecord.REMOVALS_TABLE) && change.value() != null;
+    /** Merges a page of another peer's log durably, and returns the changes that took effect. */
+    List<RecordChange> merge(PeerId source, RecordProtocol.Page page) {
+        List<RecordChange> changes;
+        try {
+            changes = mergePage(source, page);
+        } catch (ClusterException refused) {
+            rows.progress().stalled(source, refused);
+            throw refused;
+        }
+        int rewinds = rows.progress().rewinds();
+        changes = revertAfter(changes);
+        if (rows.progress().rewinds() == rewinds) {
+            rows.progress().merged(source, page);
+        }
+        return changes;
+    }
+
+    private List<RecordChange> mergePage(PeerId source, RecordProtocol.Page page) {
+        LogBatch batch = storage.newBatch();
+        LogPosition before = positionIn(source);
+        RecordMerger merger = new RecordMerger(storage, trust, batch, source);
+        boolean isCatchingUp =
+                !page.isLast() || before.epoch() != page.position().epoch() || seenSinceEnd.containsKey(source);
+        LogEntry.commits(page.entries()).forEach(commit -> merger.merge(commit, isCatchingUp));
+        if (!page.position().equals(before)) {
+            rows.stagePosition(batch.rows(), source, page.position());
+        }
+        storage.catchUp().stagePage(batch, source, page, merger.committedTables());
+        stageSeen(batch, source, page);
+        List<RecordChange> changes = batch.write();
+        if (merger.obsolete() > 0 && outdatedReaders.add(source)) {
+            LOG.info(
+                    "{} still has cluster records that were deleted while it was offline or after its backup; they are ignored",
+                    source);
+        }
+        return changes;
+    }
+
+    /** A dot stands for all earlier ones of its epoch, and those may lie anywhere in the log, so it counts only at the end. */
+    private void stageSeen(LogBatch batch, PeerId source, RecordProtocol.Page page) {
+        VersionVector seen = new VersionVector();
+        seenSinceEnd.getOrDefault(source, seen).positions().forEach(seen::add);
+        page.entries().forEach(entry -> seen.add(entry.dot()));
+        if (page.isLast()) {
+            seen.add(page.position());
+            storage.history().stageSeen(batch, seen.positions());
+            batch.afterWrite(() -> seenSinceEnd.remove(source));
+        } else {
+            batch.afterWrite(() -> seenSinceEnd.put(source, seen));
+        }
+    }
+
+    /** Merges only those commits of a page that withdraw access. The position stays, so the page is read again. */
+    List<RecordChange> mergeUrgent(PeerId source, RecordProtocol.Page page) {
+        RecordPolicies policies = new RecordPolicies(storage.store());
+        LogBatch batch = storage.newBatch();
+        RecordMerger merger = new RecordMerger(storage, trust, batch, source);
+        LogEntry.commits(page.entries()).stream()
+                .filter(commit -> policies.isUrgent(LogEntry.changes(commit)))
+                .forEach(commit -> merger.merge(commit, false));
+        return revertAfter(batch.write());
+    }
+
+    /**
+     * Merges one commit ahead of the changes that precede it in the log of its author.
+     *
+     * @throws ClusterException {@code STORAGE} unless all its writes may use the reserve of a full disk
+     */
+    List<RecordChange> mergeAhead(PeerId author, List<LogEntry> commit, LogProgress.End end) {
+        if (new RecordPolicies(storage.store()).purpose(LogEntry.changes(commit)) != Purpose.MAKING_ROOM) {
+            throw new ClusterException(ErrorCode.STORAGE, "the commit needs space, so it has to wait for its turn");
+        }
+        LogBatch batch = storage.newBatch();
+        new RecordMerger(storage, trust, batch, author).merge(commit, false);
+        if (!rows.progress().hasMerged(author, end)) {
+            storage.catchUp().stageAhead(batch, author, new LogPosition(end.epoch(), end.sequence()));
+        }
+        return revertAfter(batch.write());
+    }
+
+    private static boolean isRemoval(String table, byte @Nullable [] value) {
+        return table.equals(TrustRecord.REMOVALS_TABLE) && value != null;
     }
 
     /** Listeners must not hear of a removal while the trust that the removed peer has granted is still stored. */
     private List<RecordChange> revertAfter(List<RecordChange> merged) {
         List<RecordChange> changes = new ArrayList<>(merged);
-        if (merged.stream().anyMatch(RecordLog::isRemoval)) {
+        if (merged.stream().anyMatch(change -> isRemoval(change.table(), change.value()))) {
             settle(changes::addAll);
         }
         return changes;
@@ -168,94 +227,79 @@ final class RecordLog {
                 resolver.revertRemovedOrigins(reverted);
             }
             if (hasProvisional() && trust.isCertain()) {
-                resolver.confirm(Set.copyOf(provisional.origins()));
+                resolver.confirm(Set.copyOf(storage.provisional().origins()));
             }
         } catch (ClusterException e) {
             LOG.debug("the provisional records have to wait: {}", e.getMessage());
         }
     }
 
+    /**
+     * Makes the changes of a peer up to an end of its log final, because a majority has them.
+     *
+     * @throws ClusterException {@code FORBIDDEN} if this peer knows of its removal
+     */
+    void confirm(PeerId author, LogProgress.End end) {
+        if (trust.removalsApply() && Removals.read(storage.store()).accepted().containsKey(author)) {
+            throw new ClusterException(ErrorCode.FORBIDDEN, author + " was removed from the cluster");
+        }
+        resolver.confirm(author, end);
+    }
+
+    /** Thread-safe. */
     boolean hasProvisional() {
-        return !provisional.origins().isEmpty();
+        return !storage.provisional().origins().isEmpty();
     }
 
-    /** How often the positions in the logs of the other peers were reset. A stream that is older than that has to begin again. */
-    int rewinds() {
-        return resolver.rewinds();
+    /** The parts of it say which of their methods are thread-safe. */
+    LogStorage storage() {
+        return storage;
     }
 
-    private static @Nullable RecordChange newer(RecordChange change, @Nullable RecordChange old) {
-        return old == null || change.supersedes(old) ? change : null;
+    /** Thread-safe. */
+    RecordTrust trust() {
+        return trust;
     }
 
-    /** Decides what a change does to the stored version of its record. */
-    @FunctionalInterface
-    private interface Resolution {
-        /** Returns the new version, or null to keep the old one. */
-        @Nullable
-        RecordChange resolve(RecordChange change, @Nullable RecordChange old);
+    /** Thread-safe. */
+    LogProgress progress() {
+        return rows.progress();
     }
 
-    private List<RecordChange> apply(WriteBatch batch, List<Entry> entries, Resolution resolution) {
-        Map<List<String>, RecordRows.Stored> staged = new HashMap<>();
-        List<RecordChange> applied = new ArrayList<>();
-        long last = rows.lastSequence();
-        for (Entry entry : entries) {
-            RecordChange change = entry.change();
-            List<String> name = List.of(change.table(), change.key());
-            RecordRows.Stored old = staged.containsKey(name) ? staged.get(name) : rows.stored(change.name());
-            RecordChange before = old == null ? null : old.change();
-            RecordChange winner = resolution.resolve(change, before);
-            Mark mark = provisional.find(change.name());
-            PeerId origin = entry.origin();
-            // A change that has come from two origins stands, whichever of them was removed.
-            boolean confirms = winner == null
-                    && mark != null
-                    && before != null
-                    && !before.supersedes(change)
-                    && !Objects.equals(origin, mark.origin());
-            if (winner == null && !confirms) {
-                continue;
-            }
-            if (old != null) {
-                rows.stageRemoval(batch, old.sequence());
-            }
-            RecordChange current = Objects.requireNonNullElse(winner, change);
-            rows.stage(batch, current, ++last);
-            staged.put(name, new RecordRows.Stored(current, last));
-            if (origin != null && !confirms) {
-                provisional.stage(batch, new Mark(change.name(), origin, mark == null ? before : mark.replaced()));
-            } else if (mark != null) {
-                provisional.stageRemoval(batch, change.name());
-            }
-            if (!confirms) {
-                applied.add(current);
-            }
+    /** Whether the whole log of some peer has been merged since this one was opened, and the records checked against it. Thread-safe. */
+    boolean hasReceived() {
+        if (!hasReceived
+                && rows.progress()
+                        .anyReachedEnd(
+                                source -> !storage.catchUp().resyncSources().contains(source))) {
+            hasReceived = true;
         }
-        batch.purpose(new RecordPolicies(store).purpose(applied));
-        if (staged.isEmpty()) {
-            store.write(batch, Durability.LATER); // A position that a crash loses only causes a page to be read again.
-        } else {
-            long end = last;
-            counters.write(store, batch, applied, () -> rows.commit(batch, end));
-        }
-        return applied;
+        return hasReceived;
     }
 
-    /** How far another peer's log has been merged. */
+    /** How far another peer's log has been merged. Thread-safe. */
     LogPosition positionIn(PeerId source) {
         return rows.positionIn(source);
     }
 
-    boolean hasChangesAfter(LogPosition reader) {
-        return rows.hasChangesAfter(reader);
+    /** Whether a reader at a position may have missed deletions whose tombstones are gone. Thread-safe. */
+    boolean skipsDeletions(LogPosition reader) {
+        return rows.epochs().sharedWith(reader) < storage.history().collectedThrough();
     }
 
-    /** The next changes for a reader. */
-    RecordProtocol.Page pageAfter(LogPosition reader) {
-        return rows.pageAfter(reader, name -> {
-            Mark mark = provisional.find(name);
-            return mark == null ? null : mark.origin();
-        });
+    boolean hasPageFor(PeerId reader, LogPosition position) {
+        return rows.epochs().sharedWith(position) < rows.lastSequence() || outdatedReaders.contains(reader);
+    }
+
+    /** The next commits for a reader. */
+    RecordProtocol.Page pageFor(PeerId reader, LogPosition position) {
+        LogPosition end = rows.epochs().end();
+        RecordLogRows.Slice slice =
+                storage.read(rows.epochs().sharedWith(position), end.sequence(), RecordProtocol.PAGE_BYTES);
+        return new RecordProtocol.Page(
+                new LogPosition(end.epoch(), slice.through()),
+                slice.logged().stream().map(RecordLogRows.Logged::entry).toList(),
+                slice.through() == end.sequence(),
+                outdatedReaders.remove(reader) || skipsDeletions(position));
     }
 }

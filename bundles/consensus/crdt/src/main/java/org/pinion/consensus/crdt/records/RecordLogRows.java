@@ -13,16 +13,20 @@
  */
 package org.pinion.consensus.crdt.records;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
-import org.pinion.consensus.crdt.records.RecordProtocol.Entry;
+import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
@@ -34,30 +38,44 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * The stored change log, which lists each record and tombstone once, in the order of its last change on this peer. Confined to the lane of
- * the {@link RecordLog}.
+ * The stored change log. It lists each record and tombstone in the order of its last change on this peer, and the superseded changes of recent
+ * commits. Written on the lane of the {@link RecordLog}; positions can be read on any thread.
  *
  * <pre>
- * consensus/crdt/records/epochs            = {@link LogEpochs}
- * consensus/crdt/records/log/ u64 sequence = the name of a record
+ * consensus/crdt/records/runs              = {@link LogEpochs}
+ * consensus/crdt/records/log/ u64 sequence = the head of a {@link LogEntry} | the name of its record
+ *                                          | a whole entry that is superseded
+ *                                          | the name alone, from release 0.3.0; its dot is its own position
  * consensus/crdt/records/read/ peer ID     = how far that peer's log has been merged
  * </pre>
+ *
+ * Release 0.3.0 keeps the epochs under another key. It finds none after a rollback, and builds its own log.
  */
 final class RecordLogRows {
     static final int BATCH_BYTES = 1 << 20;
 
     private static final String PREFIX = "consensus/crdt/records/";
     private static final byte[] EPOCHS = RecordRows.CHANGE_LOG_MARK.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] FORMER_EPOCHS = RecordRows.FORMER_CHANGE_LOG_MARK.getBytes(StandardCharsets.US_ASCII);
 
     private final Datastore store;
     private final long epoch = UUID.randomUUID().getLeastSignificantBits();
     private final LogProgress progress = new LogProgress();
-    private LogEpochs epochs = LogEpochs.NONE;
+    private volatile LogEpochs epochs = LogEpochs.NONE;
+    private boolean hasFormerEpochs;
+
+    /** An entry with its place in this log. */
+    record Logged(long sequence, LogEntry entry) {}
+
+    /** Whole commits in the order of the log. {@code through} is the last sequence number that they account for. */
+    record Slice(List<Logged> logged, long through) {}
 
     /** Rebuilds the log if the records come from an import or from Raft. */
     RecordLogRows(Datastore store) {
         this.store = store;
-        byte[] row = store.get(Space.META, EPOCHS);
+        byte[] former = store.get(Space.META, FORMER_EPOCHS);
+        byte[] row = former == null ? store.get(Space.META, EPOCHS) : former;
+        hasFormerEpochs = former != null;
         if (row == null) {
             rebuild();
         } else {
@@ -66,24 +84,31 @@ final class RecordLogRows {
     }
 
     private void rebuild() {
-        try (Cursor<Row> outdated = store.scan(Space.META, key(""), key("~"))) {
-            if (outdated.next() != null) {
-                store.write(
-                        new WriteBatch(Purpose.RECORDS).deleteRange(Space.META, key(""), key("~")), Durability.LATER);
-            }
+        if (!store.scan(Space.META, key(""), key("~")).take(1).isEmpty()) {
+            store.write(new WriteBatch(Purpose.RECORDS).deleteRange(Space.META, key(""), key("~")), Durability.LATER);
         }
-        long last = logAll(RecordRows.tombstones(store), logAll(RecordRows.records(store), 0));
-        if (last > 0) {
-            commit(new WriteBatch(Purpose.RECORDS), last);
+        LogPosition imported = RecordRows.logPosition(store)
+                .map(position ->
+                        LogPosition.decode(ByteBuffer.wrap(HexFormat.of().parseHex(position))))
+                .orElse(null);
+        long last = logAll(RecordRows.tombstones(store), imported, logAll(RecordRows.records(store), imported, 0));
+        if (last > 0 || imported != null) {
+            WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+            RecordRows.stageImportEnd(batch);
+            commit(batch, last);
         }
     }
 
-    private long logAll(Cursor<RecordChange> changes, long after) {
+    /** Imported rows are as old as their export, so that those deleted since are recognized. A withdrawal is never given up for that. */
+    private long logAll(Cursor<RecordChange> changes, @Nullable LogPosition imported, long after) {
+        RecordPolicies policies = new RecordPolicies(store);
         long last = after;
         try (changes) {
             WriteBatch batch = new WriteBatch(Purpose.RECORDS);
             for (RecordChange change = changes.next(); change != null; change = changes.next()) {
-                stage(batch, change, ++last);
+                last++;
+                LogPosition dot = imported == null || policies.isWithdrawal(change) ? ownDot(last) : imported;
+                stage(batch, LogEntry.single(change, null).withDot(dot), last);
                 if (batch.bytes() >= BATCH_BYTES) {
                     store.write(batch, Durability.LATER);
                     batch = new WriteBatch(Purpose.RECORDS);
@@ -100,6 +125,15 @@ final class RecordLogRows {
         return epochs.end().sequence();
     }
 
+    /** The dot of a change that this peer writes at a sequence number. */
+    LogPosition ownDot(long sequence) {
+        return new LogPosition(epoch, sequence);
+    }
+
+    LogEpochs epochs() {
+        return epochs;
+    }
+
     /** Returns null if there is no such record or tombstone, or if its row is corrupt. */
     RecordRows.@Nullable Stored stored(byte[] name) {
         try {
@@ -109,10 +143,26 @@ final class RecordLogRows {
         }
     }
 
-    /** Stages a version of a record and its entry in the log. */
-    void stage(WriteBatch batch, RecordChange change, long sequence) {
-        RecordRows.stageMergeable(batch, change, sequence);
-        batch.put(Space.META, logKey(sequence), change.name());
+    /** Whether it is certain that there is neither a record nor a tombstone with a name. */
+    boolean isAbsent(byte[] name) {
+        try {
+            return RecordRows.find(store, name) == null;
+        } catch (CorruptDataException unknown) {
+            return false;
+        }
+    }
+
+    /** Stages an entry, and unless it is superseded also the version of its record. The origin of a current entry is in its mark. */
+    void stage(WriteBatch batch, LogEntry entry, long sequence) {
+        ByteArrayOutputStream row = new ByteArrayOutputStream();
+        if (entry.superseded()) {
+            entry.writeTo(row);
+        } else {
+            entry.writeHead(row);
+            row.writeBytes(entry.change().name());
+            RecordRows.stageMergeable(batch, entry.change(), sequence);
+        }
+        batch.put(Space.META, logKey(sequence), row.toByteArray());
     }
 
     void stageRemoval(WriteBatch batch, long sequence) {
@@ -121,8 +171,12 @@ final class RecordLogRows {
 
     /** Writes a batch durably, as the entries up to the sequence number {@code last}. */
     void commit(WriteBatch batch, long last) {
-        LogEpochs extended = epochs.extendedTo(new LogPosition(epoch, last));
+        LogEpochs extended = epochs.extendedTo(ownDot(last));
+        if (hasFormerEpochs) {
+            batch.delete(Space.META, FORMER_EPOCHS);
+        }
         store.write(batch.put(Space.META, EPOCHS, extended.encode()), Durability.SYNC);
+        hasFormerEpochs = false;
         setEpochs(extended);
     }
 
@@ -150,44 +204,77 @@ final class RecordLogRows {
         batch.deleteRange(Space.META, key("read/"), key("read0"));
     }
 
-    boolean hasChangesAfter(LogPosition reader) {
-        return epochs.sharedWith(reader) < lastSequence();
+    /** The entry of a stored version, without its origin. One whose row in the log is damaged has no dot. */
+    LogEntry entryOf(RecordRows.Stored stored) {
+        try {
+            byte[] row = store.get(Space.META, logKey(stored.sequence()));
+            if (row != null) {
+                return withHead(ByteBuffer.wrap(row), stored.sequence()).apply(stored.change());
+            }
+        } catch (CorruptDataException replacedByTheWrite) {
+            // The same as a missing row.
+        }
+        return LogEntry.single(stored.change(), null);
     }
 
-    /** {@code originOf} returns the origin of the record with a name, or null if its version is final. */
-    RecordProtocol.Page pageAfter(LogPosition reader, Function<byte[], @Nullable PeerId> originOf) {
-        LogPosition end = epochs.end();
-        List<Entry> changes = new ArrayList<>();
-        if (!hasChangesAfter(reader)) {
-            return new RecordProtocol.Page(end, changes);
-        }
-        int bytes = 0;
-        try (Cursor<Row> rows = store.scan(Space.META, logKey(epochs.sharedWith(reader) + 1), key("log0"))) {
-            for (Row row = rows.next(); row != null; row = rows.next()) {
-                RecordRows.Stored stored = RecordRows.find(store, row.value());
-                if (stored != null) {
+    /** Reads the head of a current entry, and leaves the name in the buffer. */
+    private Function<RecordChange, LogEntry> withHead(ByteBuffer row, long sequence) {
+        boolean hasHead = LogEntry.isFlags(row.get(row.position()));
+        boolean grouped = hasHead && LogEntry.isGrouped(row.get());
+        LogPosition dot = hasHead ? LogPosition.readCompact(row) : epochs.positionOf(sequence);
+        return change -> new LogEntry(change, dot, grouped, false, null);
+    }
 
-                    changes.add(new Entry(stored.change(), originOf.apply(row.value())));
-                    bytes += stored.change().bytes();
+    /**
+     * The commits behind a sequence number and up to another, until they reach a size.
+     *
+     * @param originOf returns the origin of the current version of a name, or null if that is final
+     */
+    Slice read(long after, long last, int maxBytes, Function<byte[], @Nullable PeerId> originOf) {
+        List<Logged> logged = new ArrayList<>();
+        int bytes = 0;
+        try (Cursor<Row> rows =
+                after >= last ? Cursor.empty() : store.scan(Space.META, logKey(after + 1), logKey(last + 1))) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                long sequence = ByteBuffer.wrap(row.key()).getLong(row.key().length - Long.BYTES);
+                LogEntry entry = decode(ByteBuffer.wrap(row.value()), sequence, originOf);
+                if (entry == null) {
+                    continue;
                 }
-                if (bytes >= RecordProtocol.PAGE_BYTES) {
-                    long sequence = ByteBuffer.wrap(row.key()).getLong(row.key().length - Long.BYTES);
-                    return new RecordProtocol.Page(new LogPosition(end.epoch(), sequence), changes);
+                if (bytes >= maxBytes && !entry.sharesCommitWith(logged.get(logged.size() - 1).entry)) {
+                    return new Slice(logged, sequence - 1);
                 }
+                logged.add(new Logged(sequence, entry));
+                bytes += entry.change().bytes();
             }
         }
-        return new RecordProtocol.Page(end, changes);
+        return new Slice(logged, last);
+    }
+
+    private @Nullable LogEntry decode(ByteBuffer row, long sequence, Function<byte[], @Nullable PeerId> originOf) {
+        if (LogEntry.isFlags(row.get(0)) && LogEntry.isSuperseded(row.get(0))) {
+            return LogEntry.read(row);
+        }
+        Function<RecordChange, LogEntry> entryOf = withHead(row, sequence);
+        byte[] name = Arrays.copyOfRange(row.array(), row.position(), row.limit());
+        RecordRows.Stored stored = RecordRows.find(store, name);
+        // The entry of a version that was corrupt when it was replaced has stayed.
+        return stored == null || stored.sequence() != sequence
+                ? null
+                : entryOf.apply(stored.change()).withOrigin(originOf.apply(name));
     }
 
     private static byte[] logKey(long sequence) {
-        byte[] prefix = key("log/");
-        return ByteBuffer.allocate(prefix.length + Long.BYTES)
-                .put(prefix)
-                .putLong(sequence)
-                .array();
+        return key("log/", sequence);
     }
 
-    private static byte[] key(String name) {
+    /** The key of a row that belongs to the log, and is deleted when the log is rebuilt. */
+    static byte[] key(String name) {
         return (PREFIX + name).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    static byte[] key(String name, long number) {
+        return CrdtRows.join(
+                key(name), ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 }

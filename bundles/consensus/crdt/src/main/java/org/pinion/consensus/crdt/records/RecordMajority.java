@@ -13,142 +13,240 @@
  */
 package org.pinion.consensus.crdt.records;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.consensus.common.Majority;
 import org.pinion.consensus.common.SharedRounds;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.document.DocumentField;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.part.Part;
-import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommit.Durability;
+import org.pinion.spi.records.RecordCommit.Outcome;
 import org.pinion.toolkit.internal.MemberState;
-import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.query.PeerOutcome;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
 /**
- * The majority writes and read barriers of CRDT. Both only compare positions in the change logs, whose streams carry the records as usual.
+ * The majority writes and read barriers of CRDT. Both compare positions in the change logs, whose streams carry the records as usual.
  * Thread-safe; only the handlers of its queries block.
+ *
+ * @spec bundles/state/cluster-records.md "Commits"
  */
 final class RecordMajority {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** With up to so many members, a writer and one other member are a majority. */
+    private static final int MAX_VOTERS_OF_PAIR = 3;
+
     private static final Query<Query.Empty, LogProgress.End> END =
             new Query<>("records.end", Query.Empty.class, LogProgress.End.class, TIMEOUT);
-    private static final Query<LogProgress.End, Query.Empty> AWAIT =
-            new Query<>("records.await", LogProgress.End.class, Query.Empty.class, TIMEOUT.plusSeconds(2));
+    private static final Query<LogProgress.End, Stored> AWAIT =
+            new Query<>("records.await", LogProgress.End.class, Stored.class, TIMEOUT.plusSeconds(2));
+    private static final Query<Overtaking, Stored> STORE =
+            new Query<>("records.store", Overtaking.class, Stored.class, TIMEOUT);
+    private static final Query<LogProgress.End, Query.Empty> CONFIRM =
+            new Query<>("records.confirm", LogProgress.End.class, Query.Empty.class, TIMEOUT);
 
-    private final PeerId self;
-    private final Supplier<LogProgress> progress;
-    private final Predicate<PeerId> lacksRecords;
+    private final LogAccess log;
+    private final Voters voters;
     private final Queries queries;
-    private final Part<Members> members;
 
     /** A slow member has one request of each kind outstanding, however many callers go on without it. */
-    private final Map<PeerId, Rounds> rounds = new ConcurrentHashMap<>();
+    private final Map<PeerId, Member> members = new ConcurrentHashMap<>();
 
-    private record Rounds(SharedRounds barriers, SharedRounds writes) {}
+    /** {@code provisional} says that the changes become final only by {@link #CONFIRM}. Release 0.3.0 leaves it out. */
+    record Stored(@DocumentField(optional = true) @Nullable Boolean provisional) {}
 
-    /**
-     * @param progress throws while the log is not open, and while this peer is joining, because its log would pass for the cluster's
-     * @param lacksRecords whether a peer is known to run another program
-     */
-    RecordMajority(PeerId self, Parts parts, Supplier<LogProgress> progress, Predicate<PeerId> lacksRecords) {
-        this.self = self;
-        this.progress = progress;
-        this.lacksRecords = lacksRecords;
-        members = parts.of(Members.class);
-        queries = new Queries(parts);
+    /** The encoded entries of a commit, for a member whose disk refuses the changes before it. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Overtaking(byte[] entries, LogProgress.End end) {}
+
+    RecordMajority(LogAccess log, Voters voters, Queries queries) {
+        this.log = log;
+        this.voters = voters;
+        this.queries = queries;
     }
 
     /** Answers the queries of the other peers until the parts are closed. */
     void serve() {
-        queries.answer(END, (sender, none) -> progress.get().end());
-        queries.answer(AWAIT, (sender, end) -> {
-            Waits.await(progress.get().awaitMerged(sender, end, TIMEOUT), AWAIT.timeout(), "receiving the records");
+        queries.answer(END, (sender, none) -> log.joined().progress().end());
+        queries.answer(
+                AWAIT,
+                (sender, end) -> acknowledge(
+                        sender,
+                        end,
+                        () -> Waits.await(
+                                log.joined().progress().awaitMerged(sender, end, TIMEOUT),
+                                AWAIT.timeout(),
+                                "receiving the records")));
+        queries.answer(
+                STORE,
+                (sender, commit) -> acknowledge(
+                        sender,
+                        commit.end,
+                        () -> log.change(open -> open.mergeAhead(
+                                sender, LogEntry.decodeAll(ByteBuffer.wrap(commit.entries)), commit.end))));
+        queries.answer(CONFIRM, (sender, end) -> {
+            log.run(open -> open.confirm(sender, end));
             return Query.EMPTY;
         });
     }
 
+    private Stored acknowledge(PeerId writer, LogProgress.End end, Runnable store) {
+        RecordLog open = log.joined();
+        int rewinds = open.progress().rewinds();
+        store.run();
+        boolean isProvisional = open.storage().provisional().origins().contains(writer);
+        if (isProvisional && voters.count() <= MAX_VOTERS_OF_PAIR) {
+            log.run(same -> same.confirm(writer, end));
+            isProvisional = false;
+        }
+        if (open.progress().rewinds() != rewinds) {
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "it has just reverted the changes of a removed peer");
+        }
+        return new Stored(isProvisional);
+    }
+
+    /** Completes when this peer has merged the logs of a majority up to their present ends. */
     CompletionStage<Void> catchUp() {
-        return askMajority(Rounds::barriers);
+        return majorityOf(ask(Member::catchUp));
     }
 
+    /** Completes when a majority has the changes that this peer had before the call, and they are final. */
     CompletionStage<Void> replicate() {
-        return askMajority(Rounds::writes);
+        return replicate(List.of());
     }
 
-    /** Waits until a commit that this peer has just stored is as durable as it has asked for. */
-    CompletionStage<RecordCommit.Outcome> acknowledge(RecordCommit.Durability durability) {
-        if (durability == RecordCommit.Durability.LOCAL) {
-            return CompletableFuture.completedFuture(RecordCommit.Outcome.STORED_LOCALLY);
+    /** Waits until a commit that this peer has just written is as durable as it has asked for. It has no entries if it was rejected. */
+    CompletionStage<Outcome> acknowledge(List<LogEntry> commit, Durability durability) {
+        if (commit.isEmpty() || durability == Durability.LOCAL) {
+            return CompletableFuture.completedFuture(commit.isEmpty() ? Outcome.REJECTED : Outcome.STORED_LOCALLY);
         }
-        CompletionStage<RecordCommit.Outcome> replicated =
-                replicate().thenApply(done -> RecordCommit.Outcome.STORED_AT_MAJORITY);
-        return durability == RecordCommit.Durability.MAJORITY
+        CompletionStage<Outcome> replicated = replicate(commit).thenApply(done -> Outcome.STORED_AT_MAJORITY);
+        return durability == Durability.MAJORITY
                 ? replicated
-                : replicated.exceptionally(noMajority -> RecordCommit.Outcome.STORED_LOCALLY);
+                : replicated.exceptionally(noMajority -> Outcome.STORED_LOCALLY);
     }
 
-    /** The members beside this one. An offline member counts, whatever it may run. */
-    List<MemberState> otherVoters() {
-        Members known = members.now();
-        if (known == null) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE, "the members are not known while the peer starts; try again");
-        }
-        return known.snapshot().peers().stream()
-                .filter(peer -> peer.trusted() && peer.role() == MemberState.Role.MEMBER)
-                .filter(peer -> !peer.peer().equals(self) && !lacksRecords.test(peer.peer()))
-                .toList();
+    /** Members confirm only after a majority has stored the changes. A removed peer reaches none, so its changes stay provisional. */
+    private CompletionStage<Void> replicate(List<LogEntry> commit) {
+        RecordLog open = log.now();
+        LogProgress.End end =
+                open == null ? LogProgress.End.NONE : open.progress().end();
+        List<Response> stored = ask(member -> member.store(commit, end));
+        CompletionStage<Void> atMajority = majorityOf(stored);
+        return atMajority.thenCompose(reached -> majorityOf(stored.stream()
+                .map(response -> response.then(member -> member.confirm(end)))
+                .toList()));
     }
 
-    private CompletionStage<Void> catchUpWith(PeerId peer) {
-        LogProgress own = progress.get();
+    /** Completes when this peer has merged the log of another up to its present end. */
+    CompletionStage<Void> mergeLogOf(PeerId peer) {
+        LogProgress own = Objects.requireNonNullElseGet(log.now(), log::joined).progress();
         return queries.send(peer, END, Query.EMPTY)
                 .thenCompose(outcome -> own.awaitMerged(peer, outcome.orThrow(), TIMEOUT));
     }
 
-    private CompletionStage<Void> replicateTo(PeerId peer) {
-        return queries.send(peer, AWAIT, progress.get().end()).thenAccept(PeerOutcome::orThrow);
+    /** Completes when another peer has merged this one's log up to its present end. */
+    CompletionStage<Stored> sendLogTo(PeerId peer) {
+        return queries.send(peer, AWAIT, log.joined().progress().end()).thenApply(PeerOutcome::orThrow);
     }
 
-    private Rounds roundsOf(PeerId peer) {
-        return new Rounds(new SharedRounds(() -> catchUpWith(peer)), new SharedRounds(() -> replicateTo(peer)));
+    /** The response of one voter. {@code member} is null for this peer. */
+    private record Response(String name, @Nullable Member member, CompletionStage<Void> done) {
+        Response then(Function<Member, CompletionStage<Void>> next) {
+            Member other = member;
+            return other == null ? this : new Response(name, other, done.thenCompose(first -> next.apply(other)));
+        }
     }
 
-    private CompletionStage<Void> askMajority(Function<Rounds, SharedRounds> kind) {
-        List<Map.Entry<String, CompletionStage<?>>> responses = new ArrayList<>();
+    private List<Response> ask(Function<Member, CompletionStage<Void>> request) {
         List<MemberState> others;
         try {
-            responses.add(Map.entry("this peer", CompletableFuture.completedFuture(progress.get())));
-            others = otherVoters();
+            log.joined();
+            others = voters.others();
         } catch (ClusterException starting) {
-            return CompletableFuture.failedFuture(starting);
+            return List.of(new Response("this peer", null, CompletableFuture.failedFuture(starting)));
         }
-        if (rounds.size() > others.size()) {
-            rounds.keySet().retainAll(others.stream().map(MemberState::peer).toList());
+        if (members.size() > others.size()) {
+            members.keySet().retainAll(others.stream().map(MemberState::peer).toList());
         }
-        for (MemberState member : others) {
-            responses.add(Map.entry(
-                    member.name(),
-                    member.online()
-                            ? kind.apply(rounds.computeIfAbsent(member.peer(), this::roundsOf))
-                                    .join()
-                            : CompletableFuture.failedFuture(
-                                    new ClusterException(ErrorCode.UNAVAILABLE, "it is offline"))));
+        List<Response> responses =
+                new ArrayList<>(List.of(new Response("this peer", null, CompletableFuture.completedFuture(null))));
+        for (MemberState voter : others) {
+            Member member = members.computeIfAbsent(voter.peer(), Member::new);
+            responses.add(new Response(
+                    voter.name(),
+                    member,
+                    voter.online() ? request.apply(member) : CompletableFuture.failedFuture(Voters.offline())));
         }
-        return Majority.of(responses);
+        return responses;
+    }
+
+    private static CompletionStage<Void> majorityOf(List<Response> responses) {
+        return responses.size() == 1
+                ? responses.get(0).done
+                : Majority.of(responses.stream()
+                        .map(response -> Map.<String, CompletionStage<?>>entry(response.name, response.done))
+                        .toList());
+    }
+
+    private final class Member {
+        private final PeerId peer;
+        private final SharedRounds barriers;
+        private final SharedRounds writes;
+
+        /** As its last response said. Once that is false, it has no provisional change of this peer. */
+        private volatile boolean hasProvisional;
+
+        Member(PeerId peer) {
+            this.peer = peer;
+            barriers = new SharedRounds(() -> mergeLogOf(peer).thenRun(this::requireResynced));
+            writes = new SharedRounds(() -> sendLogTo(peer).thenAccept(this::note));
+        }
+
+        private void requireResynced() {
+            if (log.joined().storage().catchUp().resyncSources().contains(peer)) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE, "this peer is still checking which records it has deleted");
+            }
+        }
+
+        private void note(Stored response) {
+            hasProvisional = Boolean.TRUE.equals(response.provisional);
+        }
+
+        CompletionStage<Void> catchUp() {
+            return barriers.join();
+        }
+
+        CompletionStage<Void> store(List<LogEntry> commit, LogProgress.End end) {
+            return writes.join().exceptionallyCompose(thrown -> {
+                ClusterException refusal = ClusterException.of(thrown);
+                if (commit.isEmpty() || refusal.code() != ErrorCode.STORAGE) {
+                    throw refusal;
+                }
+                return queries.send(peer, STORE, new Overtaking(LogEntry.encodeAll(commit), end))
+                        .thenAccept(outcome -> note(outcome.response().orElseThrow(() -> refusal)));
+            });
+        }
+
+        CompletionStage<Void> confirm(LogProgress.End end) {
+            return hasProvisional
+                    ? queries.send(peer, CONFIRM, end).thenAccept(PeerOutcome::orThrow)
+                    : CompletableFuture.completedFuture(null);
+        }
     }
 }

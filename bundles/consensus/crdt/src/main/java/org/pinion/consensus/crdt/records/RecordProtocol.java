@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.Varint;
@@ -34,25 +33,32 @@ import org.pinion.ipld.multiformats.Varint;
  * </pre>
  *
  * On a stream of {@link #ID_WITH_ORIGINS}, a page with provisional changes begins with 3, and each of its changes follows its origin:
- * a varint length and a peer ID. The length is 0 for a final change.
+ * a varint length and a peer ID. The length is 0 for a final change. On a stream of {@link #ID_WITH_COMMITS}, every page begins with 4, and has
+ * a byte of flags and {@linkplain LogEntry entries} after its position.
  */
 final class RecordProtocol {
     static final String ID = "/pinion/crdt-records/1.0.0";
     static final String ID_WITH_ORIGINS = "/pinion/crdt-records/1.1.0";
+    static final String ID_WITH_COMMITS = "/pinion/crdt-records/1.2.0";
+
+    /** All versions, the preferred one first. */
+    static final List<String> IDS = List.of(ID_WITH_COMMITS, ID_WITH_ORIGINS, ID);
+
     static final Duration HEARTBEAT = Duration.ofSeconds(30);
 
-    /** A page ends with the change that reaches this size. */
+    /** A page ends with the commit that reaches this size. */
     static final int PAGE_BYTES = 128 * 1024;
 
-    private static final int MAX_ORIGIN_BYTES = 48;
-
-    /** An origin is less than three times as long as the smallest change counts for. */
-    static final int MAX_MESSAGE_BYTES = 1 + LogPosition.BYTES + 4 * PAGE_BYTES + RecordChange.MAX_BYTES;
+    /** An entry is less than five times as long as the smallest change counts for, and the largest commit takes less than 300 KiB. */
+    static final int MAX_MESSAGE_BYTES = 8 * PAGE_BYTES;
 
     static final byte PAGE = 0;
     static final byte UNTRUSTED = 1;
     static final byte OTHER_CLUSTER = 2;
     private static final byte PAGE_WITH_ORIGINS = 3;
+    private static final byte PAGE_WITH_COMMITS = 4;
+    private static final int LAST = 1;
+    private static final int SKIPS_DELETIONS = 2;
 
     private RecordProtocol() {}
 
@@ -73,62 +79,58 @@ final class RecordProtocol {
         }
     }
 
-    static void writeOrigin(@Nullable PeerId origin, ByteArrayOutputStream out) {
-        byte[] bytes = origin == null ? new byte[0] : origin.bytes();
-        out.writeBytes(Varint.encode(bytes.length));
-        out.writeBytes(bytes);
-    }
-
-    /** Throws {@link IllegalArgumentException} if it is malformed. */
-    static @Nullable PeerId readOrigin(ByteBuffer in) {
-        byte[] bytes = new byte[Varint.readInt(in, Math.min(MAX_ORIGIN_BYTES, Math.max(0, in.remaining() - 1)))];
-        in.get(bytes);
-        return bytes.length == 0 ? null : PeerId.ofBytes(bytes);
-    }
-
-    /** A change in a log. {@code origin} is the peer that it came from while it is provisional, and null once it is final. */
-    record Entry(RecordChange change, @Nullable PeerId origin) {}
-
-    /** Some changes, and the position after them. */
-    record Page(LogPosition position, List<Entry> entries) {
-        List<RecordChange> changes() {
-            return entries.stream().map(Entry::change).toList();
-        }
-
-        /** Whether the page reaches the end of the log. */
-        boolean isLast() {
-            return changes().stream().mapToLong(RecordChange::bytes).sum() < PAGE_BYTES;
-        }
-
-        /** Encodes the page for a stream of one of the two protocols. */
+    /**
+     * Some whole commits, and the position after them.
+     *
+     * @param isLast whether the page reaches the end of the log
+     * @param skipsDeletions whether the reader may have records whose tombstones the log no longer has
+     */
+    record Page(LogPosition position, List<LogEntry> entries, boolean isLast, boolean skipsDeletions) {
+        /** Encodes the page for a stream of one of the {@link #IDS}. */
         byte[] encode(String protocol) {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            if (protocol.equals(ID_WITH_COMMITS)) {
+                out.write(PAGE_WITH_COMMITS);
+                out.writeBytes(position.encode());
+                out.write((isLast ? LAST : 0) | (skipsDeletions ? SKIPS_DELETIONS : 0));
+                entries.forEach(entry -> entry.writeTo(out));
+                return out.toByteArray();
+            }
             boolean withOrigins =
                     protocol.equals(ID_WITH_ORIGINS) && entries.stream().anyMatch(entry -> entry.origin() != null);
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
             out.write(withOrigins ? PAGE_WITH_ORIGINS : PAGE);
             out.writeBytes(position.encode());
-            for (Entry entry : entries) {
+            for (LogEntry entry : entries) {
                 if (withOrigins) {
-                    writeOrigin(entry.origin(), out);
+                    LogEntry.writeOrigin(entry.origin(), out);
                 }
                 out.writeBytes(entry.change().encode());
             }
             return out.toByteArray();
         }
 
+        /** Throws {@link IllegalArgumentException} if it is malformed. */
         static Page decode(byte[] message) {
             ByteBuffer in = ByteBuffer.wrap(message);
             int kind = in.hasRemaining() ? in.get() : -1;
-            if (kind != PAGE && kind != PAGE_WITH_ORIGINS) {
+            if (kind != PAGE && kind != PAGE_WITH_ORIGINS && kind != PAGE_WITH_COMMITS) {
                 throw new IllegalArgumentException("the response is empty or of an unknown kind");
             }
             LogPosition position = LogPosition.decode(in);
-            List<Entry> entries = new ArrayList<>();
-            while (in.hasRemaining()) {
-                PeerId origin = kind == PAGE ? null : readOrigin(in);
-                entries.add(new Entry(RecordChange.decode(in), origin));
+            if (kind == PAGE_WITH_COMMITS) {
+                int flags = Varint.readInt(in, Byte.MAX_VALUE);
+                return new Page(position, LogEntry.decodeAll(in), (flags & LAST) != 0, (flags & SKIPS_DELETIONS) != 0);
             }
-            return new Page(position, entries);
+            List<LogEntry> entries = new ArrayList<>();
+            while (in.hasRemaining()) {
+                PeerId origin = kind == PAGE ? null : LogEntry.readOrigin(in);
+                entries.add(LogEntry.single(RecordChange.decode(in), origin));
+            }
+            return new Page(
+                    position,
+                    entries,
+                    entries.stream().mapToLong(entry -> entry.change().bytes()).sum() < PAGE_BYTES,
+                    false);
         }
     }
 }

@@ -47,7 +47,6 @@ final class RecordReceiver {
     private final Consumer<List<RecordChange>> onMerged;
     private final Map<PeerId, Source> sources = new TreeMap<>();
     private volatile Status status = new Status(0, null, null);
-    private volatile boolean complete;
 
     /**
      * The state of the synchronization.
@@ -79,11 +78,6 @@ final class RecordReceiver {
     /** Thread-safe. */
     Status status() {
         return status;
-    }
-
-    /** Whether the whole log of some peer has been merged. Thread-safe. */
-    boolean isComplete() {
-        return complete;
     }
 
     /** Opens missing streams and ends silent ones. Returns false if no connected peer has records, trusted or not. */
@@ -177,14 +171,13 @@ final class RecordReceiver {
         }
 
         private boolean isOutdated() {
-            return attempt != null && rewinds != session.log().rewinds();
+            return attempt != null && rewinds != session.log().progress().rewinds();
         }
 
         void connect() {
-            CompletionStage<Stream> opening =
-                    host.newStream(peer, List.of(RecordProtocol.ID_WITH_ORIGINS, RecordProtocol.ID));
+            CompletionStage<Stream> opening = host.newStream(peer, RecordProtocol.IDS);
             attempt = opening;
-            rewinds = session.log().rewinds();
+            rewinds = session.log().progress().rewinds();
             askedMeanwhile = false;
             lastEventNanos = session.nanos().getAsLong();
             opening.whenComplete((stream, refused) -> session.lane().executeAlways(() -> {
@@ -236,9 +229,7 @@ final class RecordReceiver {
             RecordProtocol.Page page = RecordProtocol.Page.decode(message);
             if (unwritten == null && merge(page)) {
                 note(Outcome.FOLLOWING);
-                if (page.isLast()) {
-                    complete = true;
-                }
+
             } else {
                 onMerged.accept(session.log().mergeUrgent(peer, page));
                 note(Outcome.FAILED);

@@ -35,6 +35,7 @@ final class RecordReplica {
     private final RecordSession session;
     private final Host host;
     private final RecordFeed feed;
+    private final Runnable onLogChange;
     private final RecordSender sender;
     private final RecordReceiver receiver;
     private final Registration hostEvents;
@@ -42,14 +43,15 @@ final class RecordReplica {
     private Cancellable timer = () -> {};
     private boolean closed;
 
-    RecordReplica(RecordSession session, Host host, RecordFeed feed) {
+    /** {@code onLogChange} runs after each write or merge. */
+    RecordReplica(RecordSession session, Host host, RecordFeed feed, Runnable onLogChange) {
+        this.onLogChange = onLogChange;
         this.session = session;
         this.host = host;
         this.feed = feed;
         sender = new RecordSender(session);
         receiver = new RecordReceiver(session, host, this::changed);
-        host.handle(RecordProtocol.ID, this::accept);
-        host.handle(RecordProtocol.ID_WITH_ORIGINS, this::accept);
+        RecordProtocol.IDS.forEach(protocol -> host.handle(protocol, this::accept));
         hostEvents = host.listen(new HostListener() {
             @Override
             public void peerIdentified(PeerInfo info) {
@@ -99,16 +101,14 @@ final class RecordReplica {
             timer = session.lane().schedule(MAINTENANCE_INTERVAL, this::maintainSoon);
         }
         sender.answerWaiting();
+        onLogChange.run();
     }
 
-    /** Writes this peer's own changes durably, and sends them to the peers that wait for changes. */
-    void write(List<RecordChange> changes, long nowMillis) {
-        changed(session.log().write(changes, nowMillis));
-    }
-
-    private void changed(List<RecordChange> changes) {
+    /** Sends new entries of the log to the peers that wait for them, and reports the changes that have taken effect. */
+    void changed(List<RecordChange> changes) {
+        sender.answerWaiting();
+        onLogChange.run();
         if (!changes.isEmpty()) {
-            sender.answerWaiting();
             feed.changed(changes);
             if (changes.stream().anyMatch(change -> TrustRecord.dependsOn(change.table()))) {
                 maintainSoon();
@@ -122,21 +122,15 @@ final class RecordReplica {
     }
 
     /** Thread-safe. */
-    LogProgress progress() {
-        return session.log().progress();
-    }
-
-    /** Thread-safe. */
-    boolean isComplete() {
-        return receiver.isComplete();
+    RecordLog log() {
+        return session.log();
     }
 
     void close() {
         closed = true;
         timer.cancel();
         hostEvents.close();
-        host.unhandle(RecordProtocol.ID);
-        host.unhandle(RecordProtocol.ID_WITH_ORIGINS);
+        RecordProtocol.IDS.forEach(host::unhandle);
         sender.close();
         receiver.close();
     }

@@ -100,13 +100,15 @@ final class RecordSender {
                 return;
             }
             if (!answered
-                    || session.log().hasChangesAfter(position)
+                    || session.log().hasPageFor(stream.remotePeer(), position)
                     || session.hasPassed(RecordProtocol.HEARTBEAT, answeredNanos)) {
                 waitingAt = null;
                 answered = true;
                 answeredNanos = session.nanos().getAsLong();
                 // A failed write also fails the pending read.
-                MessageWriter.write(stream, session.log().pageAfter(position).encode(stream.protocol()));
+                MessageWriter.write(
+                        stream,
+                        session.log().pageFor(stream.remotePeer(), position).encode(stream.protocol()));
             }
         }
 

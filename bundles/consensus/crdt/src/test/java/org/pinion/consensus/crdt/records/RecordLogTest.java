@@ -15,9 +15,11 @@ package org.pinion.consensus.crdt.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -42,11 +44,15 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.internal.MemberAgreement;
+import org.pinion.toolkit.table.TablePolicies;
 
 class RecordLogTest {
     private static final PeerId A = TestPeer.newId();
     private static final PeerId B = TestPeer.newId();
+
+    private static final PeerId READER = TestPeer.newId();
 
     private final MemoryStore diskA = new MemoryStore();
     private final MemoryStore diskB = new MemoryStore();
@@ -82,12 +88,25 @@ class RecordLogTest {
         return new RecordChange("t", key, value == null ? null : value.getBytes(StandardCharsets.UTF_8), 0);
     }
 
+    /** Writes each change as a commit of its own. */
+    private static void write(RecordLog log, List<RecordChange> changes, long nowMillis) {
+        log.write(changes.stream().map(change -> commit(change)).toList(), nowMillis);
+    }
+
+    private static RecordCommit commit(RecordChange... changes) {
+        return new RecordCommit(
+                Stream.of(changes)
+                        .map(change -> new RecordCommit.Write(change.table(), change.key(), change.value()))
+                        .toList(),
+                RecordCommit.Durability.LOCAL);
+    }
+
     /** Returns the keys that were sent. */
     private static List<String> copy(RecordLog from, PeerId source, RecordLog to) {
         RecordProtocol.Page page = RecordProtocol.Page.decode(
-                from.pageAfter(to.positionIn(source)).encode(RecordProtocol.ID_WITH_ORIGINS));
+                from.pageFor(READER, to.positionIn(source)).encode(RecordProtocol.ID_WITH_COMMITS));
         to.merge(source, page);
-        return page.changes().stream().map(RecordChange::key).toList();
+        return LogEntry.changes(page.entries()).stream().map(RecordChange::key).toList();
     }
 
     private static @Nullable String value(Datastore disk, String key) {
@@ -98,27 +117,27 @@ class RecordLogTest {
 
     @Test
     void onlyWhatChangedIsSentEvenAfterBothPeersRestart() {
-        a.write(List.of(change("x", "1"), change("y", "1"), change("x", "2")), 1);
+        write(a, List.of(change("x", "1"), change("y", "1"), change("x", "2")), 1);
         assertThat(copy(a, A, b)).containsExactly("y", "x");
 
         RecordLog restarted = open(diskA);
-        restarted.write(List.of(change("z", "1")), 1);
+        write(restarted, List.of(change("z", "1")), 1);
         assertThat(copy(restarted, A, open(diskB))).containsExactly("z");
     }
 
     @Test
     void aLaterChangeWinsAlthoughItsWallClockIsFarBehind() {
-        a.write(List.of(change("x", "future")), 4_000_000_000_000L);
+        write(a, List.of(change("x", "future")), 4_000_000_000_000L);
         copy(a, A, b);
-        b.write(List.of(change("x", null)), 5);
+        write(b, List.of(change("x", null)), 5);
         copy(b, B, a);
         assertThat(value(diskA, "x")).isNull();
     }
 
     @Test
     void concurrentChangesWithEqualClocksConverge() {
-        a.write(List.of(change("x", "a"), change("y", null)), 7);
-        b.write(List.of(change("x", "b"), change("y", "b")), 7);
+        write(a, List.of(change("x", "a"), change("y", null)), 7);
+        write(b, List.of(change("x", "b"), change("y", "b")), 7);
         copy(a, A, b);
         copy(b, B, a);
         for (Datastore disk : List.of(diskA, diskB)) {
@@ -129,14 +148,14 @@ class RecordLogTest {
 
     @Test
     void aPeerRestoredFromACopyIsReadFromWhereTheCopyEnds() {
-        a.write(List.of(change("saved", "1")), 1);
+        write(a, List.of(change("saved", "1")), 1);
         MemoryStore backup = new MemoryStore();
         backup.rows(Space.META).putAll(diskA.rows(Space.META));
-        a.write(List.of(change("lost", "1"), change("lost too", "1")), 1);
+        write(a, List.of(change("lost", "1"), change("lost too", "1")), 1);
         copy(a, A, b);
 
         RecordLog restored = open(backup);
-        restored.write(List.of(change("new", "1")), 1);
+        write(restored, List.of(change("new", "1")), 1);
         assertThat(copy(restored, A, b)).containsExactly("new");
         copy(b, B, restored);
         assertThat(value(backup, "lost")).isEqualTo("1");
@@ -144,7 +163,7 @@ class RecordLogTest {
 
     @Test
     void importedRecordsAreSentButDoNotUndoADeletion() {
-        b.write(List.of(change("deleted", null)), 1);
+        write(b, List.of(change("deleted", null)), 1);
         WriteBatch imported = new WriteBatch();
         RecordRows.stage(imported, change("deleted", "old"));
         RecordRows.stage(imported, change("kept", "old"));
@@ -160,7 +179,7 @@ class RecordLogTest {
 
     @Test
     void aPageThatTheDiskRefusedIsRequestedAgain() {
-        a.write(List.of(change("x", "1")), 1);
+        write(a, List.of(change("x", "1")), 1);
         diskB.refused = batch -> true;
         assertThatThrownBy(() -> copy(a, A, b)).hasMessageContaining("disk is full");
         diskB.refused = batch -> false;
@@ -179,34 +198,34 @@ class RecordLogTest {
     void aRemovalRevertsTheProvisionalChangesAlsoAfterARestart() {
         MemoryStore disk = new MemoryStore();
         RecordLog returned = openUncertain(disk);
-        returned.write(List.of(change("x", "final")), 1);
-        a.write(List.of(change("x", "void"), change("y", "void")), 2);
+        write(returned, List.of(change("x", "final")), 1);
+        write(a, List.of(change("x", "void"), change("y", "void")), 2);
         copy(a, A, returned);
         assertThat(value(disk, "x")).isEqualTo("void");
 
-        b.write(List.of(removalOf(A)), 3);
+        write(b, List.of(removalOf(A)), 3);
         RecordLog restarted = openUncertain(disk);
         copy(b, B, restarted);
 
         assertThat(value(disk, "x")).isEqualTo("final");
         assertThat(RecordRows.find(disk, change("y", null).name())).isNull();
         assertThat(restarted.positionIn(B)).isEqualTo(LogPosition.START);
-        assertThat(restarted.rewinds()).isOne();
+        assertThat(restarted.progress().rewinds()).isOne();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void neitherAnEarlierAdmissionNorAJoinLetsTheChangesOfARemovedPeerIn(boolean joined) {
         RecordLog unaware = openUncertain(new MemoryStore());
-        unaware.write(List.of(admissionOf(A)), 1);
-        a.write(List.of(change("x", "void")), 2);
+        write(unaware, List.of(admissionOf(A)), 1);
+        write(a, List.of(change("x", "void")), 2);
         copy(a, A, unaware);
         MemoryStore disk = new MemoryStore();
         PeerId self = TestPeer.newId();
         TrustedPeers trust = new TrustedPeers(self, TestPeer.settings(Map.of("trusted.peers", B.toString())));
         RecordLog remover =
                 new RecordLog(disk, new RecordTrust(self, trust, () -> null, () -> joined), new RecordCounters());
-        remover.write(List.of(removalOf(A)), 3);
+        write(remover, List.of(removalOf(A)), 3);
 
         assertThat(copy(unaware, B, remover)).contains("x");
 
@@ -218,10 +237,10 @@ class RecordLogTest {
         MemoryStore disk = new MemoryStore();
         RecordLog member = openUncertain(disk);
         RecordChange revocation = new RecordChange(Users.REVOCATIONS_TABLE, "token/1", new byte[0], 0);
-        a.write(List.of(revocation, change("x", "void")), 1);
+        write(a, List.of(revocation, change("x", "void")), 1);
         copy(a, A, member);
 
-        b.write(List.of(removalOf(A)), 2);
+        write(b, List.of(removalOf(A)), 2);
         copy(b, B, member);
 
         assertThat(RecordRows.records(disk, Users.REVOCATIONS_TABLE, "").take(2))
@@ -235,12 +254,12 @@ class RecordLogTest {
         RecordLog relay = openUncertain(new MemoryStore());
         MemoryStore disk = new MemoryStore();
         RecordLog reader = openUncertain(disk);
-        a.write(List.of(change("before", "1")), 1);
+        write(a, List.of(change("before", "1")), 1);
         copy(a, stranger, relay);
         copy(relay, B, reader);
 
-        reader.write(List.of(removalOf(A)), 2);
-        a.write(List.of(change("after", "1")), 3);
+        write(reader, List.of(removalOf(A)), 2);
+        write(a, List.of(change("after", "1")), 3);
         copy(a, stranger, relay);
         copy(relay, B, reader);
 
@@ -251,17 +270,18 @@ class RecordLogTest {
     @Test
     void aDamagedMarkCostsOnlyTheRevertOfItsOwnRecord() {
         MemoryStore disk = new MemoryStore();
-        a.write(List.of(change("damaged", "void"), change("intact", "void")), 1);
+        write(a, List.of(change("damaged", "void"), change("intact", "void")), 1);
         copy(a, A, openUncertain(disk));
         disk.corrupt = key -> new String(key, StandardCharsets.UTF_8).matches("(?s).*/provisional/.*damaged");
 
         RecordLog restarted = openUncertain(disk);
-        assertThat(restarted.pageAfter(LogPosition.START).changes()).hasSize(2);
-        b.write(List.of(removalOf(A)), 2);
+        assertThat(LogEntry.changes(restarted.pageFor(READER, LogPosition.START).entries()))
+                .hasSize(2);
+        write(b, List.of(removalOf(A)), 2);
         copy(b, B, restarted);
 
         assertThat(value(disk, "intact")).isNull();
-        restarted.write(List.of(change("damaged", "new")), 3);
+        write(restarted, List.of(change("damaged", "new")), 3);
         assertThat(value(disk, "damaged")).isEqualTo("new");
     }
 
@@ -269,38 +289,39 @@ class RecordLogTest {
     void aPeerThatRemovesAnotherKeepsWhatItHasAcceptedFromIt() {
         MemoryStore disk = new MemoryStore();
         RecordLog remover = openUncertain(disk);
-        a.write(List.of(change("x", "accepted")), 1);
+        write(a, List.of(change("x", "accepted")), 1);
         copy(a, A, remover);
 
-        remover.write(List.of(removalOf(A)), 2);
+        write(remover, List.of(removalOf(A)), 2);
         remover.settle(reverted -> {});
 
         assertThat(value(disk, "x")).isEqualTo("accepted");
-        assertThat(remover.pageAfter(LogPosition.START).entries()).allMatch(entry -> entry.origin() == null);
+        assertThat(remover.pageFor(READER, LogPosition.START).entries()).allMatch(entry -> entry.origin() == null);
     }
 
     @Test
     void onlyAReaderThatKnowsOriginsIsSentThem() {
         RecordLog relay = openUncertain(new MemoryStore());
-        a.write(List.of(change("x", "1")), 1);
+        write(a, List.of(change("x", "1")), 1);
         copy(a, A, relay);
-        relay.write(List.of(change("own", "1")), 1);
-        RecordProtocol.Page page = relay.pageAfter(LogPosition.START);
+        write(relay, List.of(change("own", "1")), 1);
+        RecordProtocol.Page page = relay.pageFor(READER, LogPosition.START);
 
         assertThat(RecordProtocol.Page.decode(page.encode(RecordProtocol.ID_WITH_ORIGINS))
                         .entries())
-                .extracting(RecordProtocol.Entry::origin)
+                .extracting(LogEntry::origin)
                 .containsExactly(A, null);
         assertThat(page.encode(RecordProtocol.ID)[0]).isEqualTo(RecordProtocol.PAGE);
-        assertThat(RecordProtocol.Page.decode(page.encode(RecordProtocol.ID)).changes())
+        assertThat(LogEntry.changes(RecordProtocol.Page.decode(page.encode(RecordProtocol.ID))
+                        .entries()))
                 .extracting(RecordChange::key)
                 .containsExactly("x", "own");
     }
 
     @Test
     void aTruncatedPageIsRefused() {
-        a.write(List.of(change("x", "value")), 1);
-        byte[] page = a.pageAfter(LogPosition.START).encode(RecordProtocol.ID);
+        write(a, List.of(change("x", "value")), 1);
+        byte[] page = a.pageFor(READER, LogPosition.START).encode(RecordProtocol.ID);
         for (int length = 0; length < page.length; length++) {
             byte[] cut = Arrays.copyOf(page, length);
             if (length != 1 + LogPosition.BYTES) {
@@ -314,7 +335,7 @@ class RecordLogTest {
         AtomicBoolean agreed = new AtomicBoolean();
         MemoryStore disk = new MemoryStore();
         RecordLog member = openAmong(disk, stub(MemberAgreement.class, Map.of("isComplete", none -> agreed.get())));
-        a.write(List.of(change("x", "1")), 1);
+        write(a, List.of(change("x", "1")), 1);
         copy(a, A, member);
         member.settle(reverted -> {});
         assertThat(member.hasProvisional()).isTrue();
@@ -322,7 +343,7 @@ class RecordLogTest {
         agreed.set(true);
         member.settle(reverted -> {});
         assertThat(List.of(member, openUncertain(disk))).noneMatch(RecordLog::hasProvisional);
-        assertThat(member.pageAfter(LogPosition.START).entries())
+        assertThat(member.pageFor(READER, LogPosition.START).entries())
                 .singleElement()
                 .matches(entry -> entry.origin() == null);
     }
@@ -331,20 +352,20 @@ class RecordLogTest {
     void aChangeStandsIfAnotherOriginHasItTooButNotIfThatHasAnOlderOne() {
         MemoryStore disk = new MemoryStore();
         RecordLog member = openUncertain(disk);
-        a.write(List.of(change("shared", "stands")), 2);
+        write(a, List.of(change("shared", "stands")), 2);
         copy(a, A, b);
-        b.write(List.of(change("contested", "older")), 1);
-        a.write(List.of(change("contested", "void"), change("overwritten", "void")), 2);
+        write(b, List.of(change("contested", "older")), 1);
+        write(a, List.of(change("contested", "void"), change("overwritten", "void")), 2);
         copy(a, A, member);
-        member.write(List.of(change("overwritten", "own")), 3);
-        b.write(List.of(removalOf(A)), 3);
+        write(member, List.of(change("overwritten", "own")), 3);
+        write(b, List.of(removalOf(A)), 3);
 
         copy(b, B, member);
         copy(b, B, member);
 
         assertThat(Stream.of("shared", "contested", "overwritten").map(key -> value(disk, key)))
                 .containsExactly("stands", "older", "own");
-        assertThat(member.pageAfter(LogPosition.START).entries())
+        assertThat(member.pageFor(READER, LogPosition.START).entries())
                 .filteredOn(entry -> entry.origin() == null)
                 .extracting(entry -> entry.change().key())
                 .containsOnly("shared", "overwritten");
@@ -354,12 +375,12 @@ class RecordLogTest {
     void anOriginThatTheSamePageAdmitsIsAccepted() {
         PeerId newcomer = TestPeer.newId();
         RecordLog relay = openUncertain(new MemoryStore());
-        relay.write(List.of(admissionOf(newcomer)), 1);
-        a.write(List.of(change("x", "1")), 2);
+        write(relay, List.of(admissionOf(newcomer)), 1);
+        write(a, List.of(change("x", "1")), 2);
         copy(a, newcomer, relay);
         MemoryStore disk = new MemoryStore();
         RecordLog reader = openUncertain(disk);
-        reader.write(List.of(removalOf(A)), 1);
+        write(reader, List.of(removalOf(A)), 1);
 
         copy(relay, B, reader);
 
@@ -368,9 +389,9 @@ class RecordLogTest {
 
     @Test
     void theWithdrawalsOfAPageCanBeMergedAheadOfTheRest() {
-        a.write(List.of(change("x", "1"), new RecordChange(Users.REVOCATIONS_TABLE, "token/1", new byte[0], 0)), 1);
+        write(a, List.of(change("x", "1"), new RecordChange(Users.REVOCATIONS_TABLE, "token/1", new byte[0], 0)), 1);
 
-        assertThat(b.mergeUrgent(A, a.pageAfter(LogPosition.START)))
+        assertThat(b.mergeUrgent(A, a.pageFor(READER, LogPosition.START)))
                 .extracting(RecordChange::key)
                 .containsExactly("token/1");
         assertThat(copy(a, A, b)).contains("x");
@@ -382,23 +403,178 @@ class RecordLogTest {
         MemoryStore disk = new MemoryStore();
         RecordLog member = openUncertain(disk);
         RecordLog third = open(new MemoryStore());
-        a.write(List.of(admissionOf(admitted)), 1);
-        third.write(List.of(change("x", "void")), 1);
+        write(a, List.of(admissionOf(admitted)), 1);
+        write(third, List.of(change("x", "void")), 1);
         copy(a, A, member);
         copy(third, admitted, member);
-        b.write(List.of(change("y", "stands"), removalOf(A)), 2);
+        write(b, List.of(change("y", "stands"), removalOf(A)), 2);
         long journaled = new RecordJournal(disk).nextChange();
 
-        List<RecordChange> reported = member.merge(B, b.pageAfter(LogPosition.START));
+        List<RecordChange> reported = member.merge(B, b.pageFor(READER, LogPosition.START));
 
         assertThat(reported)
                 .filteredOn(change -> change.value() == null)
                 .extracting(RecordChange::key)
                 .containsOnly("x", admitted.toString());
         assertThat(new RecordJournal(disk).nextChange()).isEqualTo(journaled + 4);
-        assertThat(member.pageAfter(LogPosition.START).changes())
+        assertThat(LogEntry.changes(member.pageFor(READER, LogPosition.START).entries()))
                 .extracting(RecordChange::key)
                 .containsExactly("y", A + " 1");
+    }
+
+    private static RecordChange large(String key, String letter) {
+        return change(key, letter.repeat(60_000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {RecordProtocol.ID, RecordProtocol.ID_WITH_COMMITS})
+    void noPageEndsWithinACommitAlthoughPartsOfItHaveBeenOverwritten(String protocol) {
+        write(a, List.of(large("filler", "f")), 1);
+        a.write(List.of(commit(large("x", "1"), large("y", "1"), large("z", "1"))), 1);
+        write(a, List.of(large("more", "f"), large("still more", "f"), large("even more", "f"), change("x", "2")), 1);
+
+        b.merge(A, RecordProtocol.Page.decode(a.pageFor(B, LogPosition.START).encode(protocol)));
+
+        assertThat(Stream.of("x", "y", "z").map(key -> value(diskB, key))).allMatch(value -> value.startsWith("1"));
+        assertThat(value(diskB, "more")).isNull();
+    }
+
+    @Test
+    void aCommitStaysWholeInTheLogOfAPeerThatHasALaterVersionOfAPart() {
+        write(b, List.of(change("x", "later")), 2);
+        a.write(List.of(commit(change("x", "1"), change("y", "1"))), 1);
+        copy(a, A, b);
+
+        assertThat(LogEntry.commits(b.pageFor(READER, LogPosition.START).entries()))
+                .extracting(List::size)
+                .containsExactly(1, 2);
+        assertThat(value(diskB, "x")).isEqualTo("later");
+    }
+
+    @Test
+    void aWithdrawalOvertakesOnlyWithItsWholeCommit() {
+        a.write(
+                List.of(
+                        commit(revocationOf("1"), change("fits", null)),
+                        commit(revocationOf("2"), change("needs space", "1"))),
+                1);
+
+        assertThat(b.mergeUrgent(A, a.pageFor(B, LogPosition.START)))
+                .extracting(RecordChange::key)
+                .containsExactly("1", "fits");
+    }
+
+    private static RecordChange revocationOf(String key) {
+        return new RecordChange(Users.REVOCATIONS_TABLE, key, new byte[0], 0);
+    }
+
+    @Test
+    void theRevocationsOfAnyTableOutlastTheRemovalOfTheirOriginButTheRulesOfAGuardDoNot() {
+        MemoryStore disk = new MemoryStore();
+        RecordLog member = openUncertain(disk);
+        byte[] policy = "WITHDRAWAL reserve".getBytes(StandardCharsets.UTF_8);
+        write(
+                a,
+                List.of(
+                        new RecordChange(TablePolicies.TABLE, "badge-revocations", policy, 0),
+                        new RecordChange("badge-revocations", "1", new byte[0], 0),
+                        new RecordChange("denylist", "1", new byte[0], 0)),
+                1);
+        copy(a, A, member);
+
+        write(b, List.of(removalOf(A)), 2);
+        copy(b, B, member);
+
+        assertThat(RecordRows.tables(disk))
+                .containsOnly("badge-revocations", TablePolicies.TABLE, TrustRecord.REMOVALS_TABLE);
+    }
+
+    @Test
+    void aConfirmationCoversNothingThatItsAuthorHasWrittenLater() {
+        MemoryStore disk = new MemoryStore();
+        RecordLog member = openUncertain(disk);
+        write(a, List.of(change("x", "acknowledged")), 1);
+        copy(a, A, member);
+        LogProgress.End end = a.progress().end();
+        write(a, List.of(change("x", "void"), change("y", "void")), 2);
+        copy(a, A, member);
+
+        member.confirm(A, end);
+        write(b, List.of(removalOf(A)), 3);
+        copy(b, B, member);
+
+        assertThat(Stream.of("x", "y").map(key -> value(disk, key))).containsExactly("acknowledged", null);
+        assertThatThrownBy(() -> member.confirm(A, a.progress().end())).hasMessageContaining("was removed");
+    }
+
+    /** Stores a record as release 0.3.0 does, in the epoch 7. */
+    private static void writeAsEarlierRelease(MemoryStore disk, RecordChange change, long sequence) {
+        WriteBatch batch = new WriteBatch();
+        RecordRows.stageMergeable(batch, change, sequence);
+        batch.put(Space.META, RecordLogRows.key("log/", sequence), change.name());
+        batch.put(Space.META, RecordLogRows.key("epochs"), new LogPosition(7, sequence).encode());
+        disk.write(batch, Durability.SYNC);
+    }
+
+    @Test
+    void theLogOfTheEarlierReleaseGoesOnFromWhereItsReadersAreAndIsRebuiltAfterARollback() {
+        MemoryStore disk = new MemoryStore();
+        writeAsEarlierRelease(disk, change("read", "1").at(5), 1);
+        writeAsEarlierRelease(disk, change("unread", null).at(5), 2);
+
+        RecordLog upgraded = open(disk);
+        write(upgraded, List.of(change("new", "1")), 9);
+
+        assertThat(open(disk).pageFor(READER, new LogPosition(7, 1)).entries())
+                .extracting(entry -> entry.change().key(), entry -> entry.dot().equals(new LogPosition(7, 2)))
+                .containsExactly(tuple("unread", true), tuple("new", false));
+        assertThat(upgraded.storage().history().hasGarbage()).isTrue();
+        assertThat(disk.get(Space.META, RecordLogRows.key("epochs"))).isNull();
+    }
+
+    private static void collect(RecordLog log, long nowMillis) {
+        long through = log.progress().end().sequence();
+        LogCompaction.of(log, log).begin(log.storage().history().seen(), through);
+        assertThat(LogCompaction.of(log, log).compact(through, nowMillis)).isFalse();
+    }
+
+    @Test
+    void anOldDiskOfTheEarlierReleaseBringsNoCollectedDeletionBack() {
+        write(b, List.of(change("deleted", "old")), 1);
+        write(a, List.of(change("deleted", null)), 5);
+        collect(a, 6);
+        write(b, List.of(change("new", "1")), 7);
+
+        a.merge(B, RecordProtocol.Page.decode(b.pageFor(A, LogPosition.START).encode(RecordProtocol.ID_WITH_ORIGINS)));
+
+        assertThat(Stream.of("deleted", "new").map(key -> value(diskA, key))).containsExactly(null, "1");
+    }
+
+    @Test
+    void aTombstoneFromABadlyWrongClockIsKeptUntilItsTime() {
+        long future = Duration.ofDays(2).toMillis();
+        write(a, List.of(change("x", null)), future);
+
+        collect(a, 1);
+        assertThat(RecordRows.tombstones(diskA).take(9)).hasSize(1);
+        collect(a, future);
+        assertThat(RecordRows.tombstones(diskA).take(9)).isEmpty();
+    }
+
+    @Test
+    void aPeerThatHasCollectedATombstoneGetsItAgainFromOneWhereItHasBeatenALateWrite() {
+        write(a, List.of(change("x", null)), 5);
+        copy(a, A, b);
+        copy(b, B, a);
+        collect(a, 6);
+        RecordLog late = open(new MemoryStore());
+        write(late, List.of(change("x", "late")), 1);
+
+        copy(late, READER, a);
+        copy(a, A, b);
+        copy(b, B, a);
+
+        assertThat(Stream.of(diskA, diskB).map(disk -> value(disk, "x"))).containsOnlyNulls();
     }
 
     @Test
@@ -407,14 +583,14 @@ class RecordLogTest {
         RecordLog member = openUncertain(new MemoryStore());
         for (int link = 1; link < chain.size(); link++) {
             RecordLog author = open(new MemoryStore());
-            author.write(List.of(admissionOf(chain.get(link))), 1);
+            write(author, List.of(admissionOf(chain.get(link))), 1);
             copy(author, chain.get(link - 1), member);
         }
-        b.write(List.of(removalOf(A)), 2);
+        write(b, List.of(removalOf(A)), 2);
 
         copy(b, B, member);
 
-        assertThat(member.pageAfter(LogPosition.START).changes())
+        assertThat(LogEntry.changes(member.pageFor(READER, LogPosition.START).entries()))
                 .extracting(RecordChange::table)
                 .containsExactly(TrustRecord.REMOVALS_TABLE);
     }

@@ -1,0 +1,166 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.pinion.consensus.common.RecordRows;
+import org.pinion.consensus.crdt.store.CrdtRows;
+import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Space;
+
+/**
+ * What stands in for the collected tombstones. A change whose dot is <em>stable</em> has reached every member, so if its record has neither a
+ * version nor a tombstone here, it was deleted. Written on the lane of the {@link RecordLog}; read on any thread.
+ *
+ * <pre>
+ * consensus/crdt/records/seen/ u64 epoch   = u64 sequence number
+ * consensus/crdt/records/stable/ u64 epoch = u64 sequence number
+ * consensus/crdt/records/collected         = {@link Limits}, each as u64
+ * </pre>
+ */
+final class CollectionHistory {
+    private static final byte[] LIMITS = RecordLogRows.key("collected");
+
+    /** The dots that this peer has written or merged. */
+    private final VersionVector seen = new VersionVector();
+
+    private final VersionVector stable = new VersionVector();
+    private volatile Limits limits;
+    private volatile long lastGarbage;
+
+    /**
+     * How far the collection has come.
+     *
+     * @param collectedThrough a reader of this log before that sequence number may miss deletions
+     * @param compactedThrough every member has the log up to there, which has no tombstones and no superseded entries any more
+     * @param highestClock of the collected tombstones, some of which other peers may still have
+     */
+    private record Limits(long collectedThrough, long compactedThrough, long highestClock) {}
+
+    CollectionHistory(Datastore store, RecordLogRows rows) {
+        load(store, "seen/", seen);
+        load(store, "stable/", stable);
+        stable.positions().forEach(seen::add);
+        rows.epochs().ends().forEach(seen::add);
+        limits = readLimits(store, rows.lastSequence());
+        lastGarbage = hasTombstones(store) ? rows.lastSequence() : 0;
+    }
+
+    /** A position that is lost to corruption only lets fewer changes count as deleted. */
+    private static void load(Datastore store, String name, VersionVector vector) {
+        byte[] prefix = RecordLogRows.key(name);
+        CorruptDataException.skipIn(CrdtRows.scan(store, Space.META, prefix))
+                .forEach(row -> vector.add(new LogPosition(
+                        ByteBuffer.wrap(row.key()).getLong(prefix.length),
+                        ByteBuffer.wrap(row.value()).getLong())));
+    }
+
+    private static Limits readLimits(Datastore store, long lastSequence) {
+        try {
+            byte[] row = store.get(Space.META, LIMITS);
+            ByteBuffer in = ByteBuffer.wrap(row == null ? new byte[3 * Long.BYTES] : row);
+            return new Limits(in.getLong(), in.getLong(), in.getLong());
+        } catch (CorruptDataException unknown) {
+            return new Limits(lastSequence, 0, 0);
+        }
+    }
+
+    private static boolean hasTombstones(Datastore store) {
+        return !CorruptDataException.skipIn(RecordRows.tombstones(store))
+                .take(1)
+                .isEmpty();
+    }
+
+    VersionVector seen() {
+        return seen;
+    }
+
+    VersionVector stable() {
+        return stable;
+    }
+
+    long collectedThrough() {
+        return limits.collectedThrough;
+    }
+
+    long compactedThrough() {
+        return limits.compactedThrough;
+    }
+
+    long highestClock() {
+        return limits.highestClock;
+    }
+
+    /** Notes that the log has a tombstone or a superseded entry at or before a sequence number. */
+    void noteGarbage(long sequence) {
+        lastGarbage = Math.max(sequence, limits.compactedThrough + 1);
+    }
+
+    boolean hasGarbage() {
+        return lastGarbage > limits.compactedThrough;
+    }
+
+    /** {@code positions} have distinct epochs. */
+    void stageSeen(LogBatch batch, List<LogPosition> positions) {
+        stage(batch, "seen/", seen, positions);
+    }
+
+    /** Stages that all changes in a vector have been here, and that readers before a sequence number may miss their deletions. */
+    void stageStable(LogBatch batch, VersionVector vector, long collectedThrough, long highestClock) {
+        List<LogPosition> positions = vector.positions();
+        stage(batch, "stable/", stable, positions);
+        batch.afterWrite(() -> positions.forEach(seen::add));
+        batch.requireDurability();
+        stage(
+                batch,
+                new Limits(
+                        Math.max(limits.collectedThrough, collectedThrough),
+                        limits.compactedThrough,
+                        Math.max(limits.highestClock, highestClock)));
+    }
+
+    void stageCompacted(LogBatch batch, long through, long highestClock) {
+        stage(batch, new Limits(limits.collectedThrough, through, Math.max(limits.highestClock, highestClock)));
+    }
+
+    private void stage(LogBatch batch, Limits next) {
+        batch.rows()
+                .put(
+                        Space.META,
+                        LIMITS,
+                        ByteBuffer.allocate(3 * Long.BYTES)
+                                .putLong(next.collectedThrough)
+                                .putLong(next.compactedThrough)
+                                .putLong(next.highestClock)
+                                .array());
+        batch.afterWrite(() -> limits = next);
+    }
+
+    private static void stage(LogBatch batch, String name, VersionVector vector, List<LogPosition> positions) {
+        for (LogPosition position : positions) {
+            if (position.sequence() > 0 && !vector.covers(position)) {
+                batch.rows()
+                        .put(
+                                Space.META,
+                                RecordLogRows.key(name, position.epoch()),
+                                ByteBuffer.allocate(Long.BYTES)
+                                        .putLong(position.sequence())
+                                        .array());
+                batch.afterWrite(() -> vector.add(position));
+            }
+        }
+    }
+}

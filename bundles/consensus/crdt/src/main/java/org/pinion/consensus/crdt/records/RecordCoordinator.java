@@ -1,0 +1,133 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.Problem;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordReader;
+import org.pinion.toolkit.query.Queries;
+
+/** Everything that the records do with other members beyond following their logs: majorities, remote reads and collection. Thread-safe. */
+final class RecordCoordinator {
+    private final LogAccess log;
+    private final Voters voters;
+    private final RecordMajority majority;
+    private final RemoteRecordReads remoteReads;
+    private final TombstoneCollector collector;
+    private final RecordResync resync;
+
+    /** Serves the other members until the parts are closed. */
+    RecordCoordinator(LogAccess log, Voters voters, Parts parts, Executors executors) {
+        this.log = log;
+        this.voters = voters;
+        Queries queries = new Queries(parts);
+        majority = new RecordMajority(log, voters, queries);
+        remoteReads = new RemoteRecordReads(log, voters, queries);
+        collector = new TombstoneCollector(log, voters, majority, parts, executors);
+        resync = new RecordResync(log, voters, majority, parts, executors);
+        majority.serve();
+        remoteReads.serve();
+        collector.serve();
+        resync.serve();
+    }
+
+    RecordMajority majority() {
+        return majority;
+    }
+
+    Voters voters() {
+        return voters;
+    }
+
+    /** Call it after the log was opened, written or merged. Never blocks. */
+    void logChanged() {
+        collector.logChanged();
+        resync.logChanged();
+    }
+
+    /** As {@link RecordCommits#barrier}. Members of release 0.3.0 serve no remote reads, so a peer that is behind then waits for their logs. */
+    CompletionStage<RecordReader> barrier(RecordReader local) {
+        Supplier<CompletionStage<RecordReader>> caughtUp =
+                () -> majority.catchUp().thenApply(done -> local);
+        if (needsRemoteReads()) {
+            return openRemoteReads().exceptionallyCompose(noMajority -> caughtUp.get());
+        }
+        return caughtUp.get()
+                .exceptionallyCompose(failure -> needsRemoteReads()
+                        ? openRemoteReads().exceptionallyCompose(noMajority -> CompletableFuture.failedFuture(failure))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletionStage<RecordReader> openRemoteReads() {
+        return CompletableFuture.completedFuture(remoteReads).thenCompose(RemoteRecordReads::open);
+    }
+
+    private boolean needsRemoteReads() {
+        RecordLog open = log.now();
+        return isBehind()
+                || (open != null
+                        && open.storage().catchUp().resyncSources().stream()
+                                .anyMatch(source -> isFollowed(open, source)));
+    }
+
+    /** As {@link RecordCommits#isBehind}. What is missing from a member that has gone offline in the order of its log is a partition like any other. */
+    boolean isBehind() {
+        RecordLog open = log.now();
+        if (open == null) {
+            return false;
+        }
+        CatchUpState state = open.storage().catchUp();
+        return state.hasGaps(open.trust().policy()::isTrusted)
+                || Stream.concat(open.progress().stalledSources().stream(), state.farSources())
+                        .anyMatch(source -> isFollowed(open, source));
+    }
+
+    private boolean isFollowed(RecordLog open, PeerId source) {
+        return open.trust().policy().isTrusted(source) && voters.mayBeOnline(source);
+    }
+
+    /** Throws {@code UNAVAILABLE} if a table may show a part of a commit. It reads the datastore while no log is open. */
+    void checkComplete(String table, Datastore store) {
+        RecordLog open = log.now();
+        if (open == null
+                ? CatchUpState.isIncomplete(store, table)
+                : open.storage().catchUp().isIncomplete(table)) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "this peer is still receiving the table " + table
+                            + " from the other members; try again, or ask another peer");
+        }
+    }
+
+    /** Why this peer cannot resynchronize; null if it can. */
+    @Nullable
+    String resyncFailure() {
+        return resync.failure();
+    }
+
+    List<Problem> problems() {
+        return collector.problems();
+    }
+}
