@@ -22,7 +22,9 @@ import org.pinion.buckets.api.BucketException;
 import org.pinion.buckets.api.Buckets;
 import org.pinion.buckets.api.CorsRule;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.CredentialTerms;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.records.RecordReader;
 
 /** Finds and creates buckets for callers. */
 record BucketCatalog(BucketsModule module) implements Buckets {
@@ -47,9 +49,11 @@ record BucketCatalog(BucketsModule module) implements Buckets {
                 .toList();
     }
 
-    /** The one barrier of a request. */
+    /** The one barrier of a request. It may bring the revocation of a credential that was valid when the request arrived. */
     private BucketReader barrier(Caller caller) {
-        return module.tables().barrier();
+        RecordReader reader = module.tables().commits().barrier();
+        CredentialTerms.recheck(caller, reader, module.executors().clock().instant());
+        return module.tables().through(reader);
     }
 
     private static boolean mayUse(Caller caller, Bucket bucket) {

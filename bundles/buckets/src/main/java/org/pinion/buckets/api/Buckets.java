@@ -21,7 +21,8 @@ import org.pinion.spi.access.Caller;
  * The buckets of the cluster. A caller has the buckets of their user, or all with the role {@code manage}. The role {@code read} lists and
  * reads, {@code add} also writes new keys, and {@code own} also overwrites and deletes.
  *
- * <p>Thread-safe. Methods block, and throw {@link BucketException}, or {@code UNAVAILABLE} without a majority of the members.
+ * <p>Thread-safe. Methods block, and throw {@link BucketException}, {@code UNAVAILABLE} without a majority of the members, or
+ * {@code UNAUTHORIZED} if that majority knows that the caller's credential has ended.
  */
 @ProviderType
 public interface Buckets {
