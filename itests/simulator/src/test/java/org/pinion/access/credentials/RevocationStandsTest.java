@@ -66,6 +66,26 @@ class RevocationStandsTest {
 
     @ParameterizedTest
     @EnumSource
+    void itSurvivesTheForcedRemovalOfThePeerThatWroteIt(Kind kind) {
+        Issued issued = issueInNewCluster(kind, Mode.CRDT, 3);
+        peers.peer(0).kill();
+        peers.pause();
+        kind.revoke(peers.peer(2), issued);
+        peers.peer(2).kill();
+        peers.peer(1).kill();
+
+        peers.start(0);
+        peers.pause();
+        peers.peer(0).operator().forceRemoval(peers.peer(2).id.toString());
+        assertThat(kind.use(peers.peer(0), issued)).startsWith("503");
+        peers.start(1);
+        peers.cluster.settle();
+
+        assertEverywhere(kind, issued, "refused");
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void aPeerWithAnOldDiskNeverServesIt(Kind kind) {
         Issued issued = issueInNewCluster(kind, Mode.CRDT, 2);
         PeerImage old = PeerImage.of(peers.peer(1));

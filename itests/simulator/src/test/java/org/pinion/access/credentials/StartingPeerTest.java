@@ -112,7 +112,7 @@ class StartingPeerTest {
         assertThat(Kind.TOKEN.use(last, token)).startsWith(UNKNOWN);
         assertThat(Kind.TOKEN.use(last, initial)).isEqualTo("served");
 
-        last.operator().removePeer(peers.peer(0).id.toString());
+        last.operator().forceRemoval(peers.peer(0).id.toString());
         assertThat(Kind.TOKEN.use(last, token)).isEqualTo("served");
     }
 
