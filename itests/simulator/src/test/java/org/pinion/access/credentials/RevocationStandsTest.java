@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.access.credentials.Kind.Issued;
+import org.pinion.buckets.BucketsComponent;
+import org.pinion.buckets.api.Buckets;
 import org.pinion.itests.simulator.PeerImage;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.itests.simulator.SimulatedPeer;
@@ -162,5 +164,24 @@ class RevocationStandsTest {
         peers.peer(0).operator().call("UserRemove", "name=ada");
         assertThatThrownBy(() -> CredentialTerms.recheck(waiting.get(1), reader, cutOff.now()))
                 .hasMessageContaining("its user has been removed");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aKeyThatWasRevokedDuringAPartitionOpensNoBucket(Mode mode) {
+        Issued key = issueInNewCluster(Kind.ACCESS_KEY, mode, 3);
+        SimulatedPeer cutOff = peers.peer(2);
+        var unused = new BucketsComponent(
+                cutOff.process().services.context(), cutOff.process().executors());
+        Buckets buckets = cutOff.get(Buckets.class);
+        buckets.create(Kind.ACCESS_KEY.authenticate(cutOff, key), "photos");
+        peers.cluster.partition(2);
+        Kind.ACCESS_KEY.revoke(peers.peer(0), key);
+        Caller waiting = Kind.ACCESS_KEY.authenticate(cutOff, key);
+
+        peers.cluster.partition();
+
+        assertThatThrownBy(() -> buckets.open(waiting, "photos").find("a.jpg"))
+                .hasMessageContaining("has been revoked");
     }
 }
