@@ -15,6 +15,7 @@ package org.pinion.buckets;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.pinion.buckets.api.Buckets;
@@ -25,6 +26,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.itests.simulator.SimulatedProcess;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
@@ -36,6 +38,8 @@ final class BucketCluster implements AutoCloseable {
     static final String BUCKET = "photos";
 
     final SimulatedCluster cluster;
+
+    private final Map<SimulatedProcess, BucketTables> tables = new HashMap<>();
 
     BucketCluster(SimulatedCluster.Mode mode, long seed) {
         this(new SimulatedCluster(mode, seed), 3);
@@ -93,13 +97,17 @@ final class BucketCluster implements AutoCloseable {
     }
 
     BucketTables tables(int peer) {
-        return BucketTables.open(cluster.peer(peer).process().parts);
+        return tables.computeIfAbsent(cluster.peer(peer).process(), process -> BucketTables.open(process.parts));
     }
 
     /** The rows of a peer's agenda. */
     List<String> chores(int peer) {
-        return SimulatedCluster.drain(
-                        cluster.peer(peer).disk.scan(Space.META, ascii("buckets/due/"), ascii("buckets/due0")))
+        return localRows(peer, "buckets/due/");
+    }
+
+    /** The keys under a prefix on a peer's disk. */
+    List<String> localRows(int peer, String prefix) {
+        return SimulatedCluster.drain(cluster.peer(peer).disk.scan(Space.META, ascii(prefix), ascii(prefix + "~")))
                 .stream()
                 .map(row -> new String(row.key(), StandardCharsets.UTF_8))
                 .toList();

@@ -30,6 +30,9 @@ import org.pinion.buckets.api.OpenBucket;
 import org.pinion.buckets.api.Precondition;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.CredentialTerms;
+import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
 
@@ -106,6 +109,24 @@ class BucketCommitsTest {
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(() -> bucket.remove(List.of("a"))).hasMessageContaining("majority");
         }
+    }
+
+    @Test
+    void aRequestThatWaitsThroughAPartitionMeetsTheRevocationOfItsKey() {
+        buckets = new BucketCluster(new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1), 2);
+        SimulatedCluster cluster = buckets.cluster;
+        Caller caller = new CredentialTerms(
+                        List.of(new CredentialTerms.Revocation("access-key-revocations", "key")), null)
+                .attachTo(BucketCluster.ADA);
+        cluster.recordLog.hold(cluster.peer(1));
+        SimulatedCluster.await(
+                cluster.peer(0).get(ClusterRecords.class).put("access-key-revocations", "key", new byte[0]));
+        var waiting = cluster.peer(1).process().call(() -> buckets.buckets(1).open(caller, BucketCluster.BUCKET));
+        cluster.run(Duration.ofMillis(200));
+
+        cluster.recordLog.release();
+
+        assertThatThrownBy(() -> SimulatedCluster.await(waiting)).hasMessageContaining("has been revoked");
     }
 
     @Test

@@ -16,19 +16,26 @@ package org.pinion.itests.simulator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** Runs many seeds of {@link RandomRun}, and reports every one that fails. */
-final class SeedRange {
+/** Runs many seeds of a simulation, by default {@link RandomRun}, and reports every one that fails. */
+public final class SeedRange {
     private static final int PROGRESS_INTERVAL = 100;
 
     private SeedRange() {}
 
     /** Fails with one line for each failing seed, followed by the steps of the first. */
     static void check(LongStream seeds) {
-        List<AssertionError> failures =
-                seeds.mapToObj(SeedRange::failureOf).flatMap(Optional::stream).toList();
+        check(seeds, RandomRun::run);
+    }
+
+    /** The same for a simulation whose failure has a summary in its first line. */
+    public static void check(LongStream seeds, LongConsumer simulation) {
+        List<AssertionError> failures = seeds.mapToObj(seed -> failureOf(seed, simulation))
+                .flatMap(Optional::stream)
+                .toList();
         if (!failures.isEmpty()) {
             AssertionError first = failures.get(0);
             String lines = failures.stream().map(SeedRange::summary).collect(Collectors.joining("\n"));
@@ -42,7 +49,7 @@ final class SeedRange {
         long count = Long.parseLong(arguments[1]);
         long failed = 0;
         for (long done = 1; done <= count; done++) {
-            Optional<AssertionError> failure = failureOf(first + done - 1);
+            Optional<AssertionError> failure = failureOf(first + done - 1, RandomRun::run);
             if (failure.isPresent()) {
                 failed++;
                 System.out.println("FAILED " + summary(failure.get()));
@@ -56,9 +63,9 @@ final class SeedRange {
         System.exit(failed == 0 ? 0 : 1);
     }
 
-    private static Optional<AssertionError> failureOf(long seed) {
+    private static Optional<AssertionError> failureOf(long seed, LongConsumer simulation) {
         try {
-            RandomRun.run(seed);
+            simulation.accept(seed);
             return Optional.empty();
         } catch (AssertionError failure) {
             return Optional.of(failure);
