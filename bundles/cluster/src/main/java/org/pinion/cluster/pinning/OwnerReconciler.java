@@ -38,6 +38,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.records.RecordCommits;
 import org.pinion.toolkit.internal.MemberAgreement;
 import org.pinion.toolkit.internal.OperatorPins;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ final class OwnerReconciler {
     private final Executors executors;
     private final Part<ClusterConfig> config;
     private final Part<MemberAgreement> agreement;
+    private final Part<RecordCommits> records;
     private final ConsensusGateway gateway;
     private final PinWriter pins;
     private final PinRemover remover;
@@ -60,6 +62,7 @@ final class OwnerReconciler {
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         agreement = peer.part(MemberAgreement.class);
+        records = peer.part(RecordCommits.class);
         this.gateway = gateway;
         this.pins = pins;
         this.remover = remover;
@@ -72,12 +75,21 @@ final class OwnerReconciler {
 
     /** Whether this peer may change pins on its own initiative. */
     boolean isActive() {
-        return readyNanos.isPresent() && !config.get().settings().followerMode() && gateway.isCaughtUp();
+        return readyNanos.isPresent()
+                && !config.get().settings().followerMode()
+                && gateway.isCaughtUp()
+                && !lacksRecords();
+    }
+
+    /** A full peer stores an end ahead of the rows before it, which may name further owners. A third-party consensus may have no records. */
+    private boolean lacksRecords() {
+        RecordCommits commits = records.now();
+        return commits != null && commits.isBehind();
     }
 
     /** Whether this peer may remove pins on its own initiative. It may not while an expiry or an owner's end could be from a removed peer. */
     boolean mayRemove() {
-        return MemberAgreement.allowsDeletion(agreement.now());
+        return MemberAgreement.allowsDeletion(agreement.now()) && !lacksRecords();
     }
 
     /** See {@link PinOwners#agreedTime}. */
