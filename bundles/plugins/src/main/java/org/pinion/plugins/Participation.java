@@ -138,8 +138,8 @@ final class Participation {
         MemberAgreement known = agreement.get();
         MembershipSnapshot snapshot = members.get().snapshot();
         String awaited =
-                known.awaited().stream().map(peer -> snapshot.of(peer).name()).collect(Collectors.joining(", "));
-        return known.allowsDeletion()
+                known.unheard().stream().map(peer -> snapshot.of(peer).name()).collect(Collectors.joining(", "));
+        return known.allowsDeletion() && awaited.isEmpty()
                 ? Optional.empty()
                 : Optional.of("it has yet to hear from " + (awaited.isEmpty() ? "the other members" : awaited)
                         + " whether a peer was removed");

@@ -15,6 +15,7 @@ package org.pinion.cluster.heartbeat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
@@ -122,6 +123,25 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
 
     @Override
     public List<PeerId> awaited() {
+        List<PeerId> unheard = unheard();
+        return unheard.isEmpty() || !agreesWithMajority()
+                ? unheard
+                : unheard.stream().filter(this::isOnline).toList();
+    }
+
+    /** Every majority has a member that knows of each acknowledged removal. A member without a digest would not say so. */
+    private boolean agreesWithMajority() {
+        Set<PeerId> others = snapshots.snapshot().otherVoters();
+        long agreeing = others.stream()
+                .filter(peer -> isOnline(peer)
+                        && agrees(peer)
+                        && !announced.getOrDefault(peer, "").isEmpty())
+                .count();
+        return 2 * (agreeing + 1) > others.size() + 1 && knowsMembers(writers());
+    }
+
+    @Override
+    public List<PeerId> unheard() {
         return applies()
                 ? writers().stream()
                         .filter(peer -> !agrees(peer) && !isTakenOut(peer))

@@ -30,6 +30,11 @@ final class AgreeingMembers implements MemberAgreement {
     }
 
     @Override
+    public List<PeerId> unheard() {
+        return List.of();
+    }
+
+    @Override
     public List<PeerId> awaited() {
         return List.of();
     }

@@ -177,4 +177,21 @@ class RemovalAgreementTest {
         agreement.digestChanged();
         assertThat(ownPings).hasValue(1);
     }
+
+    @Test
+    void anOfflineMemberIsNotAwaitedWhileAMajorityAgreesAndHasADigest() {
+        sync.received = true;
+        ping(C, "theirs");
+        fakes.executors.advance(TWO_PINGS);
+
+        ping(B, "");
+        assertThat(agreement.awaited()).containsExactly(C);
+
+        ping(B, "ours");
+        assertThat(agreement.allowsDeletion()).isTrue();
+        assertThat(agreement.unheard()).containsExactly(C);
+
+        ping(C, "theirs");
+        assertThat(agreement.awaited()).containsExactly(C);
+    }
 }

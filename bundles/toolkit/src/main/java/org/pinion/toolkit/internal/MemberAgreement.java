@@ -32,7 +32,10 @@ public interface MemberAgreement {
      */
     boolean isComplete();
 
-    /** The members that have not been heard to agree since this peer started or was last alone. Nothing is deleted for others until they have. */
+    /** The members that have not been heard to agree since this peer started or was last alone. One of them may know of a forced removal. */
+    List<PeerId> unheard();
+
+    /** Those of the {@link #unheard} members that deletions for others wait for: all, or only the online ones while a majority agrees. */
     List<PeerId> awaited();
 
     /** Whether deletions that this peer's own clients have not asked for may go ahead. */

@@ -56,6 +56,9 @@ class RemovalStandsTest {
     private SimulatedPeer away;
     private SimulatedPeer removed;
 
+    /** The remover, and a fourth member if there is one, which is switched off and on with it. */
+    private final List<SimulatedPeer> aware = new ArrayList<>();
+
     @BeforeEach
     void startTwoMembers() {
         cluster.joining = true;
@@ -64,6 +67,7 @@ class RemovalStandsTest {
         cluster.start(2).settle();
         remover = cluster.peer(0);
         away = cluster.peer(1);
+        aware.add(remover);
         remover.operator()
                 .pin(Pin.of(CID, PinOptions.builder().replication(-1, -1).build()));
         cluster.settle();
@@ -116,18 +120,22 @@ class RemovalStandsTest {
         away.kill();
         removed.kill();
         cluster.settle();
-        remover.operator().forceRemoval(removed.id.toString());
+        if (aware.size() == 1) {
+            remover.operator().forceRemoval(removed.id.toString());
+        } else {
+            remover.operator().removePeer(removed.id.toString());
+        }
     }
 
     private void returnWithoutTheRemover() {
-        remover.kill();
+        aware.forEach(SimulatedPeer::kill);
         away.start();
         removed.start();
         cluster.settle();
     }
 
     private void awaitTheRemover() {
-        remover.start();
+        aware.forEach(SimulatedPeer::start);
         cluster.settle();
     }
 
@@ -160,6 +168,7 @@ class RemovalStandsTest {
     @Test
     @Tag("slow")
     void itsUnpinAtAMemberThatWasOffDeletesNothingAndIsUndone() {
+        aware.add(join(remover));
         removed = join(remover);
         removeWhileBothAreOff();
         List<Cid> deleted = watchDeletions();
@@ -195,6 +204,22 @@ class RemovalStandsTest {
 
         assertThat(remover.pin(CID)).isPresent();
         assertThat(remover.node.copies).contains(CID);
+    }
+
+    /** The two cannot tell this from an outage of the third, after which they have to free their disks. */
+    @Test
+    void afterAForcedRemovalAnUnawareMajorityExecutesItsUnpinAndThePinIsRestoredFromTheOthers() {
+        removed = join(remover);
+        removeWhileBothAreOff();
+        returnWithoutTheRemover();
+        cluster.content.withdrawn.add(CID);
+
+        removed.operator().unpin(CID);
+        cluster.settle();
+        assertThat(away.node.copies).isEmpty();
+        awaitTheRemover();
+
+        assertThat(List.of(remover, away)).allMatch(member -> member.node.copies.contains(CID));
     }
 
     /** The unaware member cannot tell the removed peer's own pin from a member's that it passes on. */
@@ -297,6 +322,7 @@ class RemovalStandsTest {
     @Test
     @Tag("slow")
     void itCannotMoveTheCopiesToItself() {
+        aware.add(join(remover));
         removed = join(remover);
         removeWhileBothAreOff();
         List<Cid> deleted = watchDeletions();
@@ -390,6 +416,7 @@ class RemovalStandsTest {
     @Test
     void survivorsShareTheirChangesAtOnceAndDeleteOnceTheLostMemberIsRemoved() {
         Cid added = TrackerFakes.cid(2);
+        aware.add(join(remover));
         removed = join(remover);
         returnWithoutTheRemover();
 
