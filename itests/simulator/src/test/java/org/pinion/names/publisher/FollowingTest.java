@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -74,6 +76,7 @@ class FollowingTest extends NamesFixture {
         change("four", 4);
         assertThat(settledPins()).isEmpty();
         skip(Duration.ofDays(8));
+        cluster.run(Duration.ofHours(1));
         assertThat(second.records().tables()).isSubsetOf("members");
     }
 
@@ -166,5 +169,27 @@ class FollowingTest extends NamesFixture {
         assertThatThrownBy(() -> first.call("FollowStop", "name=example.org"))
                 .hasMessageContaining("/ipns/example.org is not followed");
         assertThat(first.records().tables()).isSubsetOf("members");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPeerThatIsCutOffDoesNotLowerTheNumberOfVersions(boolean knowsTheFollow) {
+        if (knowsTheFollow) {
+            follow(1);
+        }
+        separate(third);
+        pointTo("one", 1);
+        first.call("FollowStart", "name=" + name, "keep=5");
+        List<String> contents = List.of("one", "two", "three", "four");
+        contents.forEach(content -> change(content, 1 + contents.indexOf(content)));
+
+        third.call("FollowStart", "name=" + name);
+        change("five", 5);
+        cluster.partition();
+        cluster.run(Duration.ofMinutes(2));
+        assertThat(settledPins()).hasSize(5);
+
+        change("six", 6);
+        assertThat(settledPins()).hasSize(5).doesNotContainKey(cid("one"));
     }
 }

@@ -91,6 +91,7 @@ class PublishingTest extends NamesFixture {
         assertThat(settledPins()).isEmpty();
         assertThat(first.column("name", "NameList")).isEmpty();
         skip(Duration.ofDays(8));
+        cluster.run(Duration.ofHours(1));
         assertThat(first.records().tables()).isSubsetOf("members");
     }
 

@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.model.names.PublishProgress;
+import org.pinion.names.common.store.Inheritance;
 import org.pinion.names.common.store.NameOptions;
+import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.SourceSequences;
@@ -91,6 +93,7 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
         }
         timeout = waitTimeout(options.waitTimeout());
         started = module.now().truncatedTo(ChronoUnit.MILLIS);
+        module.store().catchUp();
         before = module.store().read(name.key());
         PinNamespace.INSTANCE.checkCapacity(module.store(), name);
         takeover = new Takeover(module, name, before);
@@ -117,15 +120,19 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
                 .toList();
     }
 
-    private int keep(VersionHistory history) {
+    /** Without {@code --keep}, the number is only what this peer assumes. */
+    private VersionPolicy policy(VersionHistory history, PinOptions terms, boolean hasCaughtUp) {
         if (options.keep() > 0) {
-            return options.keep();
+            return new VersionPolicy(options.keep(), Duration.ZERO, terms);
         }
-        return history.live().isEmpty() ? 1 : history.policy().orElseThrow().keep();
+        int keep = history.live().isEmpty() ? 1 : history.policy().orElseThrow().keep();
+        return new VersionPolicy(keep, Duration.ZERO, terms, Inheritance.NONE.with(Inheritance.Setting.KEEP, true))
+                .writtenBy(hasCaughtUp);
     }
 
     private List<Cid> releasedBy(@Nullable Cid next, VersionHistory history) {
-        int keep = keep(history);
+        int keep =
+                policy(history, PinOptions.NONE, module.store().hasCaughtUp()).limit();
         return Stream.concat(
                         history.displacedBy(keep).stream().map(NameVersion::cid),
                         takeover.releasedBy(next, keep).stream())
@@ -159,7 +166,7 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
             module.plainPins().checkOneMore(name.user());
         }
         Instant now = module.now().truncatedTo(ChronoUnit.MILLIS);
-        VersionPolicy policy = new VersionPolicy(keep(history), Duration.ZERO, content.options());
+        VersionPolicy policy = policy(history, content.options(), module.store().hasCaughtUp());
         PublishAttempt attempt = PublishAttempt.start(
                         executors.random(), cid, now, now.plus(timeout), name.user(), policy, SourceSequences.NONE)
                 .ownedBy(name.user());
@@ -228,30 +235,30 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
     }
 
     @Override
-    public NameVersion commit(PublishAttempt attempt) {
+    public NameStore.Appended commit(PublishAttempt attempt, int copies) {
+        boolean hasCaughtUp = module.store().catchUp();
         return module.locks().call(name.key(), () -> {
             checkMaySwitch(module.store().read(name.key()), attempt);
             // The number is read again, because this peer may have lacked the history when the run began.
-            int keep = keep(history());
+            VersionPolicy policy = policy(history(), attempt.policy().terms(), hasCaughtUp);
             List<Cid> earlier = present().stream().map(Pin::cid).distinct().toList();
-            takeOver(keep);
+            takeOver(policy);
             VersionHistory history = history();
             long sequence = history.nextSequence(module.now(), module.self());
             NameVersion version = attempt.succeeded(sequence, origin.orElse(sequence), module.now())
-                    .withPolicy(new VersionPolicy(
-                            keep, Duration.ZERO, attempt.policy().terms()))
-                    .withDetails(new VersionDetails(history.nextNumber(), NameOptions.OFF));
-            module.store().put(name.key(), version);
+                    .withPolicy(policy)
+                    .withDetails(new VersionDetails(history.nextNumber(), NameOptions.OFF, copies));
+            NameStore.Appended appended = module.store().append(name.key(), version, attempt);
             List<Cid> kept = history().kept();
             released = earlier.stream().filter(cid -> !kept.contains(cid)).toList();
-            return version;
+            return appended;
         });
     }
 
     /** A failure here comes before the version is written, so the attempt can be given up. */
-    private void takeOver(int keep) {
+    private void takeOver(VersionPolicy policy) {
         try {
-            takeover.run(keep);
+            takeover.run(policy);
         } catch (ClusterException e) {
             throw new HttpStatusException(
                     e.httpStatus(), "its earlier pins could not be taken over: " + e.getMessage());

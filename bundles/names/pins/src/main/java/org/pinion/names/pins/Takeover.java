@@ -13,7 +13,6 @@
  */
 package org.pinion.names.pins;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -73,7 +72,7 @@ final class Takeover {
     }
 
     /** Each version claims its pin before the plain claim ends. */
-    void run(int keep) {
+    void run(VersionPolicy policy) {
         if (pins.isEmpty()) {
             return;
         }
@@ -81,14 +80,15 @@ final class Takeover {
         List<Pin> remaining = module.plainPins().named(name).stream()
                 .filter(pin -> listed.contains(pin.cid()))
                 .toList();
+        int keep = policy.limit();
         for (int age = Math.min(keep, remaining.size()) - 1; age >= 0; age--) {
-            adopt(remaining.get(age), keep, keep - age);
+            adopt(remaining.get(age), policy, keep - age);
         }
         remaining.forEach(pin -> module.plainPins().release(name, pin.cid()));
     }
 
     /** The sequence follows the pin's own time, so that it cannot displace a version which another peer has made meanwhile. */
-    private void adopt(Pin pin, int keep, int rank) {
+    private void adopt(Pin pin, VersionPolicy policy, int rank) {
         VersionHistory history = module.store().get(name.key());
         if (history.kept().contains(pin.cid())) {
             return;
@@ -97,7 +97,7 @@ final class Takeover {
         long sequence = ChronoUnit.MICROS.between(Instant.EPOCH, time) + rank;
         String id = ID_PREFIX
                 + Long.toHexString(module.switches().executors().random().nextLong());
-        VersionPolicy policy = new VersionPolicy(keep, Duration.ZERO, pin.options());
+
         NameVersion version = new NameVersion(
                 id,
                 pin.cid(),
@@ -107,7 +107,7 @@ final class Takeover {
                 name.user(),
                 name.user(),
                 0,
-                policy,
+                policy.withTerms(pin.options()),
                 SourceSequences.NONE,
                 Map.of(),
                 new VersionDetails(history.nextNumber(), NameOptions.OFF));

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.common.store.NameChanges;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionPolicy;
@@ -27,22 +28,25 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.internal.PinNames;
 
 /** Ends and edits the kept versions of a name. Any thread; blocks. */
 record VersionChanges(PinNamesModule module) {
     /**
-     * Ends the versions whose content passes a test, and returns that content. The live one goes last, so that an interruption does not
-     * make an older one live.
+     * Ends the versions whose content passes a test, and returns that content. The live one goes last, so that a peer of an earlier
+     * release does not make an older one live meanwhile.
      */
     List<Cid> end(PinName name, Predicate<Cid> selected, boolean byOwner) {
         List<Cid> ended = module.locks().call(name.key(), () -> {
             List<NameVersion> ending = module.store().read(name.key()).keptVersions().stream()
                     .filter(version -> selected.test(version.cid()))
                     .toList();
+            NameChanges ends = module.store().change(name.key());
             for (int i = ending.size() - 1; i >= 0; i--) {
-                module.store().put(name.key(), new VersionEnd(ending.get(i).id(), module.now(), byOwner));
+                ends.put(new VersionEnd(ending.get(i).id(), module.now(), byOwner));
             }
+            ends.commit(RecordCommit.Durability.MAJORITY_IF_REACHABLE);
             return ending.stream().map(NameVersion::cid).toList();
         });
         ended.forEach(module.pins()::reconcile);
@@ -77,7 +81,7 @@ record VersionChanges(PinNamesModule module) {
             module.pins().reconcile(version.cid());
             return;
         }
-        module.store().put(key, version.withPolicy(new VersionPolicy(policy.keep(), policy.ttl(), terms)));
+        module.store().put(key, version.withPolicy(policy.withTerms(terms)));
         try {
             module.pins().claim(key, version.id(), wanted);
         } catch (ClusterException refused) {

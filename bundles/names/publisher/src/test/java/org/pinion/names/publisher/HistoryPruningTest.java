@@ -24,11 +24,12 @@ import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.publisher.store.NameStoreFixture;
+import org.pinion.spi.records.RecordCommit;
 
 class HistoryPruningTest extends NameStoreFixture {
     private VersionHistory prune(String name, int days) {
-        HistoryPruning.writes(store, store.get(name), START.plus(Duration.ofDays(days)))
-                .forEach(Runnable::run);
+        HistoryPruning.changes(store, store.get(name), START.plus(Duration.ofDays(days)))
+                .commit(RecordCommit.Durability.LOCAL);
         return store.get(name);
     }
 
@@ -66,10 +67,7 @@ class HistoryPruningTest extends NameStoreFixture {
         store.put(SITE, new VersionEnd(second.id(), START, false));
 
         assertThat(prune(SITE, 7).allVersions()).hasSize(3);
-        for (Runnable write : HistoryPruning.writes(store, store.get(SITE), START.plus(Duration.ofDays(8)))) {
-            write.run();
-            assertThat(store.get(SITE).kept()).isEmpty();
-        }
+        assertThat(prune(SITE, 8).allVersions()).isEmpty();
         assertThat(prune(SITE, 8).isEmpty()).isTrue();
     }
 

@@ -16,10 +16,17 @@ package org.pinion.names.common.owners;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pinion.names.common.store.NameChanges;
+import org.pinion.names.common.store.NameHead;
+import org.pinion.names.common.store.NameRow;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionHistory;
 
 /**
@@ -31,30 +38,40 @@ public final class HistoryPruning {
 
     private HistoryPruning() {}
 
-    /** The writes that are due, in the order in which they have to run. */
-    public static List<Runnable> writes(NameStore store, VersionHistory history, Instant now) {
-        List<Runnable> writes = new ArrayList<>();
-        storeDerivedDetails(store, history, writes);
-        String name = history.name();
+    /** The changes that are due. Their order matters to peers of earlier releases, which apply them one by one. */
+    public static NameChanges changes(NameStore store, VersionHistory history, Instant now) {
+        NameChanges changes = store.change(history.name());
+        // Without its version an attempt would count as running, so it goes first.
+        pruneAttempts(history, store.namespace().historyLength(), now, changes);
+        storeDerivedDetails(store, history, changes);
         Instant old = now.minus(RETENTION);
-
-        obsoleteVersions(history, store.namespace().historyLength(), old)
-                .forEach(version -> writes.add(() -> store.delete(name, version)));
-        pruneAttempts(store, history, now, writes);
+        obsoleteVersions(history, store.namespace().historyLength(), old).forEach(changes::delete);
         history.ends().values().stream()
                 .filter(end -> end.time().isBefore(old) && !hasRecord(history, end.id()))
-                .forEach(end -> writes.add(() -> store.delete(name, end)));
+                .forEach(changes::delete);
         if (!history.isFollowed() && !history.failure().isEmpty()) {
-            writes.add(() -> store.putFailure(name, ""));
+            changes.delete(new NameRow.FollowFailure(history.failure()));
         }
         if (wasRemovedBefore(history, old)
                 && !history.isFollowed()
                 && history.allVersions().isEmpty()
                 && history.attempts().isEmpty()
                 && history.keys().isEmpty()) {
-            writes.add(() -> store.deleteHead(name));
+            changes.delete(history.head().orElseThrow());
         }
-        return writes;
+        return changes;
+    }
+
+    /** When the next of its records reaches the end of the retention; empty if none will. */
+    static Optional<Instant> nextDue(VersionHistory history, Instant now) {
+        return Stream.of(
+                        history.head().map(NameHead::time).stream(),
+                        history.ends().values().stream().map(VersionEnd::time),
+                        history.attempts().stream().map(PublishAttempt::deadline))
+                .flatMap(times -> times)
+                .map(time -> time.plus(RETENTION).plusSeconds(1))
+                .filter(now::isBefore)
+                .min(Comparator.naturalOrder());
     }
 
     private static boolean wasRemovedBefore(VersionHistory history, Instant time) {
@@ -77,21 +94,18 @@ public final class HistoryPruning {
         return obsolete;
     }
 
-    private static void pruneAttempts(NameStore store, VersionHistory history, Instant now, List<Runnable> writes) {
-        String name = history.name();
+    private static void pruneAttempts(VersionHistory history, int length, Instant now, NameChanges changes) {
         List<PublishAttempt> running = history.unfinished();
         int count = 0;
         for (PublishAttempt attempt : history.attempts()) {
             if (history.hasSucceeded(attempt)) {
-                // Without its version it would count as running, so it goes first.
-                writes.add(0, () -> store.delete(name, attempt));
+                changes.delete(attempt);
             } else if (attempt.isRunning(now) && !running.contains(attempt)) {
                 String reason = history.isFollow() ? "the follow was stopped" : "it was unpinned";
-                writes.add(() -> store.put(name, attempt.failed(reason, now)));
+                changes.put(attempt.failed(reason, now));
             } else if (!running.contains(attempt)
-                    && (++count > store.namespace().historyLength()
-                            || attempt.deadline().isBefore(now.minus(RETENTION)))) {
-                writes.add(() -> store.delete(name, attempt));
+                    && (++count > length || attempt.deadline().isBefore(now.minus(RETENTION)))) {
+                changes.delete(attempt);
             }
         }
     }
@@ -103,12 +117,11 @@ public final class HistoryPruning {
     }
 
     /** Details that are derived from older versions would change when those are deleted. */
-    private static void storeDerivedDetails(NameStore store, VersionHistory history, List<Runnable> writes) {
+    private static void storeDerivedDetails(NameStore store, VersionHistory history, NameChanges changes) {
         if (!history.isFollow() && history.versions().size() > store.namespace().historyLength()) {
             history.versions().stream()
                     .filter(version -> version.details() == null)
-                    .forEach(version ->
-                            writes.add(() -> store.put(history.name(), version.withDetails(history.details(version)))));
+                    .forEach(version -> changes.put(version.withDetails(history.details(version))));
         }
     }
 }

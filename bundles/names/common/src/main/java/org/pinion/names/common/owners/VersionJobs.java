@@ -14,27 +14,36 @@
 package org.pinion.names.common.owners;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.names.common.store.NameChanges;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 
-/** The jobs that have the pins of a store's names reviewed, and prune their histories. Any thread. */
+/** The jobs that have the pins of a store's names reviewed, and settle and prune their histories. They follow the changes. Any thread. */
 public final class VersionJobs {
-    private static final Next REVIEW_INTERVAL = Next.after(Duration.ofMinutes(10));
-    private static final Next PRUNING_INTERVAL = Next.after(Duration.ofMinutes(1));
+    /** How soon a name is looked at again while its upkeep waits for other members. */
+    private static final Next RETRY = Next.after(Duration.ofSeconds(30));
+
+    /** Records age by the wall clock, which timers do not follow. */
+    private static final Next CLOCK_CHECK = Next.after(Duration.ofHours(1));
+
     private static final Next SETTLING = Next.after(Duration.ofSeconds(5));
 
     /** A pin may disagree with its versions this long, because another peer can be responsible for adjusting it. */
@@ -68,7 +77,31 @@ public final class VersionJobs {
                         .needs(owners),
                 store,
                 executors,
-                (run, history) -> prune(history));
+                (run, history) -> history.unsettled().isEmpty() ? prune(history) : settle(history.name()));
+        // The cluster forgets its reviews when it restarts, and drops those that exceed its queue.
+        owners.listen(
+                () -> review.add(store.all().stream().map(VersionHistory::name).toList()));
+        parts.provide(PinsetListener.class, new ChangedPins());
+    }
+
+    private final class ChangedPins implements PinsetListener {
+        @Override
+        public void pinned(Pin pin) {
+            conflicted(pin.cid());
+        }
+
+        @Override
+        public void unpinned(Pin pin) {
+            conflicted(pin.cid());
+        }
+
+        @Override
+        public void conflicted(Cid cid) {
+            List<VersionHistory> histories = store.withCid(cid);
+            if (!histories.isEmpty()) {
+                review.add(histories.stream().map(VersionHistory::name).toList());
+            }
+        }
     }
 
     /** Has the jobs look at these names. Never blocks. */
@@ -91,7 +124,7 @@ public final class VersionJobs {
         List<Cid> pending = pins.review(history);
         if (pending.isEmpty()) {
             unsettled.remove(history.name());
-            return history.isEmpty() ? Next.IDLE : REVIEW_INTERVAL;
+            return Next.IDLE;
         }
         Unsettled earlier = unsettled.get(history.name());
         if (earlier == null || !earlier.pins.equals(pending)) {
@@ -103,17 +136,34 @@ public final class VersionJobs {
         return SETTLING;
     }
 
+    /** It comes before the pruning, which deletes the versions from which others inherit. */
+    private Next settle(String name) {
+        if (!store.catchUp()) {
+            return RETRY;
+        }
+        NameChanges changes = store.change(name);
+        store.read(name).unsettled().forEach(changes::put);
+        changes.commit(RecordCommit.Durability.LOCAL);
+        return SETTLING;
+    }
+
+    /** The agreed time is never later than this peer's, so most names are decided without it. */
     private Next prune(VersionHistory history) {
-        if (history.isEmpty()) {
-            return Next.IDLE;
+        Instant now = executors.clock().instant();
+        if (HistoryPruning.changes(store, history, now).isEmpty()) {
+            return HistoryPruning.nextDue(history, now)
+                    .map(due -> Next.at(due, executors.clock()).orSooner(CLOCK_CHECK))
+                    .orElse(Next.IDLE);
         }
-        List<Runnable> writes = pins.agreedTime()
-                .map(now -> HistoryPruning.writes(store, history, now))
-                .orElse(List.of());
-        if (!writes.isEmpty() && !pins.review(history).isEmpty()) {
-            return SETTLING;
+        NameChanges due = pins.agreedTime()
+                .map(agreed -> HistoryPruning.changes(store, history, agreed))
+                .orElse(null);
+        if (due == null || due.isEmpty()) {
+            return RETRY;
         }
-        writes.forEach(Runnable::run);
-        return PRUNING_INTERVAL;
+        if (pins.review(history).isEmpty()) {
+            due.commit(RecordCommit.Durability.LOCAL);
+        }
+        return SETTLING;
     }
 }

@@ -149,7 +149,7 @@ public final class VersionSource implements OwnerSource {
     @Override
     public void expire(Instant now, Predicate<Cid> cids) {
         Set<String> unfinished = new HashSet<>();
-        for (VersionHistory history : store.all()) {
+        for (VersionHistory history : store.dueBefore(now)) {
             if (!store.namespace().ownerKind(history.name()).equals(kind)) {
                 continue;
             }
@@ -206,9 +206,7 @@ public final class VersionSource implements OwnerSource {
         VersionPolicy policy = version.policy();
         if (now == null && policy.terms().expireAt() != null) {
             PinOptions lasting = policy.pinOptions().expireAt(null).build();
-            store.put(
-                    history.name(),
-                    version.revived().withPolicy(new VersionPolicy(policy.keep(), policy.ttl(), lasting)));
+            store.put(history.name(), version.revived().withPolicy(policy.withTerms(lasting)));
         } else if (history.ends().containsKey(version.id())
                 && (now == null || !version.pin().isExpired(now))) {
             store.put(history.name(), version.revived());

@@ -15,6 +15,7 @@ package org.pinion.names.common.store;
 
 import java.util.Map;
 import org.pinion.common.site.HiddenFiles;
+import org.pinion.names.common.store.Inheritance.Setting;
 import org.pinion.spi.names.SiteOptions;
 
 /** How a name is served, and which hidden files it publishes. */
@@ -23,6 +24,18 @@ public record NameOptions(SiteOptions site, HiddenFiles hidden) {
 
     /** For a name that is no site, or whose versions have no options stored. */
     public static final NameOptions OFF = new NameOptions(SiteOptions.OFF, HiddenFiles.DEFAULT);
+
+    NameOptions inheritingFrom(NameOptions earlier, Inheritance inheritance) {
+        return new NameOptions(
+                new SiteOptions(
+                        inheritance
+                                .choose(Setting.CLEAN_URLS, site, earlier.site)
+                                .cleanUrls(),
+                        inheritance
+                                .choose(Setting.NOT_FOUND_PAGE, site, earlier.site)
+                                .notFoundPage()),
+                inheritance.choose(Setting.HIDDEN, hidden, earlier.hidden));
+    }
 
     static NameOptions read(Map<?, ?> row) {
 

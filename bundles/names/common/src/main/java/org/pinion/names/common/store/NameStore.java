@@ -13,6 +13,8 @@
  */
 package org.pinion.names.common.store;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,15 +25,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.pinion.common.Waits;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.RecordCommit.Durability;
+import org.pinion.spi.records.RecordQuorum;
 import org.pinion.toolkit.internal.PinAliases;
+import org.pinion.toolkit.table.Commits;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.TableView;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the table of a {@link Namespace}, and keeps it in memory. Each version, attempt and key has a
@@ -49,6 +59,8 @@ public final class NameStore {
     /** What the key of a {@link VersionEnd} ends with, for the policy of a table. Its ID therefore comes before its kind. */
     public static final String END_SUFFIX = " end";
 
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.common");
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
     private static final String VERSION = "version";
     private static final String ATTEMPT = "attempt";
     private static final String KEY = "key";
@@ -59,10 +71,18 @@ public final class NameStore {
     private final Namespace namespace;
     private final TableRows<NameRow> rows;
     private final TableView<NameRow> view;
+    private final Commits commits;
+    private final Part<RecordQuorum> quorum;
+    private final NameDeadlines deadlines = new NameDeadlines();
     private final NavigableMap<String, VersionHistory> histories = new ConcurrentSkipListMap<>();
 
     /** The sorted names that have a record of each CID. */
     private final Map<Cid, List<String>> namesByCid = new ConcurrentHashMap<>();
+
+    private volatile boolean hasCaughtUp;
+
+    /** A version that was written, and whether a majority has acknowledged it. */
+    public record Appended(NameVersion version, boolean isAtMajority) {}
 
     /** The history of a name before and after its records were read again. */
     public record Change(VersionHistory before, VersionHistory after) {
@@ -77,6 +97,8 @@ public final class NameStore {
         this.namespace = namespace;
         rows = namespace.table().open(parts);
         view = rows.view(executors, MAX_ROWS);
+        commits = new Commits(parts);
+        quorum = parts.of(RecordQuorum.class);
     }
 
     /** Loads the table in the background. {@code onChange} gets the changes, also after the first load, and must not block. */
@@ -212,6 +234,7 @@ public final class NameStore {
             histories.put(name, after);
         }
         earlier.stream().filter(cid -> !present.contains(cid)).forEach(cid -> index(cid, name, false));
+        deadlines.update(before, after);
         return new Change(before, after);
     }
 
@@ -229,82 +252,96 @@ public final class NameStore {
         }
     }
 
+    /** The histories with an unfinished attempt, or with a kept version that expires before a time. Never blocks. */
+    public List<VersionHistory> dueBefore(Instant time) {
+        return deadlines.dueBefore(time).stream().map(this::get).toList();
+    }
+
+    /**
+     * Catches up with the records of a majority if it can, and returns whether it has. It does not wait for members that are offline.
+     */
+    public boolean catchUp() {
+        boolean isCurrent;
+        try {
+            Waits.await(quorum.call(RecordQuorum::catchUp), CATCH_UP_TIMEOUT, "reading from a majority");
+            isCurrent = !commits.isBehind();
+        } catch (ClusterException e) {
+            LOG.debug("this peer may lack versions: {}", e.getMessage());
+            isCurrent = false;
+        }
+        hasCaughtUp = isCurrent;
+        return isCurrent;
+    }
+
+    /** The result of the latest {@link #catchUp}, for an estimate of what a switch will release. Never blocks. */
+    public boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    /** Begins a commit for a name that may be new, if there is room for one more. */
+    public NameChanges add(String name) {
+        if (!histories.containsKey(name)) {
+            namespace.checkCapacity(this);
+        }
+        return change(name);
+    }
+
+    /** Begins a commit that no limit refuses, such as an unpin or the upkeep of a name. */
+    public NameChanges change(String name) {
+        return new NameChanges(name, rows, commits);
+    }
+
+    /** Writes the version that an attempt has become, at a majority if one responds. */
+    public Appended append(String name, NameVersion version, PublishAttempt attempt) {
+        return new Appended(version, add(name).put(version).delete(attempt).commit(Durability.MAJORITY_IF_REACHABLE));
+    }
+
     /** Records an end, also of a name that has no other record here. */
     public void put(String name, VersionEnd end) {
-        rows.put(name + " " + end.id() + END_SUFFIX, end);
+        change(name).put(end).commit(Durability.LOCAL);
     }
 
     /** Writes a version. */
     public void put(String name, NameVersion version) {
-        put(name, VERSION, version.id(), version);
+        add(name).put(version).commit(Durability.LOCAL);
     }
 
     /** Writes an attempt. */
     public void put(String name, PublishAttempt attempt) {
-        put(name, ATTEMPT, attempt.id(), attempt);
+        add(name).put(attempt).commit(Durability.LOCAL);
     }
 
     /** Writes a key. */
     public void put(String name, NameKey key) {
-        put(name, KEY, key.text(), key);
+        add(name).put(key).commit(Durability.LOCAL);
     }
 
     /** Writes the head of a name. */
     public void put(String name, NameHead head) {
-        put(name, HEAD, SINGLE, head);
+        add(name).put(head).commit(Durability.LOCAL);
     }
 
     /** A head as {@link #put(String, NameHead)} stores it. */
     public ClusterRecord record(String name, NameHead head) {
-        return new ClusterRecord(namespace.table().name(), key(name, HEAD, SINGLE), DagCbor.encode(head.row()));
+        return new ClusterRecord(namespace.table().name(), key(name, head), DagCbor.encode(head.row()));
     }
 
-    private static String key(String name, String kind, String id) {
-        return name + " " + kind + " " + id;
+    static String key(String name, NameRow row) {
+        if (row instanceof VersionEnd end) {
+            return name + " " + end.id() + END_SUFFIX;
+        } else if (row instanceof NameVersion version) {
+            return String.join(" ", name, VERSION, version.id());
+        } else if (row instanceof PublishAttempt attempt) {
+            return String.join(" ", name, ATTEMPT, attempt.id());
+        } else if (row instanceof NameKey key) {
+            return String.join(" ", name, KEY, key.text());
+        }
+        return String.join(" ", name, row instanceof NameHead ? HEAD : STATUS, SINGLE);
     }
 
     /** Records why a follow is not up to date; the empty text says that it is. */
     public void putFailure(String name, String failure) {
-        if (failure.isEmpty()) {
-            delete(name, STATUS, SINGLE);
-        } else {
-            put(name, STATUS, SINGLE, new NameRow.FollowFailure(failure));
-        }
-    }
-
-    /** Deletes the record of a version. */
-    public void delete(String name, NameVersion version) {
-        delete(name, VERSION, version.id());
-    }
-
-    /** Deletes the record of an attempt. */
-    public void delete(String name, PublishAttempt attempt) {
-        delete(name, ATTEMPT, attempt.id());
-    }
-
-    /** Deletes the record of a key. */
-    public void delete(String name, NameKey key) {
-        delete(name, KEY, key.text());
-    }
-
-    /** Deletes the record of an end. */
-    public void delete(String name, VersionEnd end) {
-        rows.delete(name + " " + end.id() + END_SUFFIX);
-    }
-
-    /** Deletes the head of a name. */
-    public void deleteHead(String name) {
-        delete(name, HEAD, SINGLE);
-    }
-
-    private void put(String name, String kind, String id, NameRow row) {
-        if (!histories.containsKey(name)) {
-            namespace.checkCapacity(this);
-        }
-        rows.put(key(name, kind, id), row);
-    }
-
-    private void delete(String name, String kind, String id) {
-        rows.delete(key(name, kind, id));
+        NameRow row = new NameRow.FollowFailure(failure);
+        (failure.isEmpty() ? change(name).delete(row) : add(name).put(row)).commit(Durability.LOCAL);
     }
 }

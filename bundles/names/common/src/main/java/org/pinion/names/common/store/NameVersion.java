@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.DagCbor;
@@ -53,7 +54,7 @@ public record NameVersion(
     /** The details are stored among the records: an earlier release that renews a version keeps those, and drops unknown fields. */
     private static final String DETAILS = "details";
 
-    /** For the same reason, a policy with metadata is stored there too. */
+    /** For the same reason, a policy with metadata is stored there too, and so is its {@link Inheritance}. */
     private static final String POLICY = "policy";
 
     /** Copies the map. */
@@ -116,10 +117,26 @@ public record NameVersion(
                 id, cid, sequence, origin, time, author, owner, reservedBytes, policy, source, records, given);
     }
 
+    /** This version with the settings that it has left out taken from its predecessor. */
+    NameVersion inheritingFrom(NameVersion earlier) {
+        Inheritance inheritance = policy.inheritance();
+        if (inheritance.settings().isEmpty()) {
+            return this;
+        }
+        NameVersion resolved = withPolicy(policy.inheritingFrom(earlier.policy));
+        return details == null || earlier.details == null
+                ? resolved
+                : resolved.withDetails(new VersionDetails(
+                        details.number(),
+                        details.options().inheritingFrom(earlier.details.options(), inheritance),
+                        details.copies()));
+    }
+
     static NameVersion read(String id, Map<?, ?> row) {
         Map<String, byte[]> records = RowFields.map(row, "records", RowFields::bytes);
         byte[] details = records.remove(DETAILS);
         byte[] policy = records.remove(POLICY);
+        byte[] inheritance = records.remove(Inheritance.FIELD);
         return new NameVersion(
                 id,
                 RowFields.cid(row),
@@ -129,7 +146,8 @@ public record NameVersion(
                 RowFields.text(row, "author"),
                 RowFields.textOrEmpty(row, "owner"),
                 RowFields.numberOrZero(row, "reserved"),
-                VersionPolicy.read(policy != null && DagCbor.decode(policy) instanceof Map<?, ?> whole ? whole : row),
+                VersionPolicy.read(policy != null && DagCbor.decode(policy) instanceof Map<?, ?> whole ? whole : row)
+                        .withEncodedInheritance(inheritance),
                 SourceSequences.read(row),
                 records,
                 details == null ? null : VersionDetails.decode(details));
@@ -141,6 +159,7 @@ public record NameVersion(
         if (details != null) {
             stored.put(DETAILS, details.encode());
         }
+        Optional.ofNullable(policy.encodeInheritance()).ifPresent(encoded -> stored.put(Inheritance.FIELD, encoded));
         Map<String, Object> row = policy.newRow();
         if (row.remove("metadata") != null) {
             stored.put(POLICY, DagCbor.encode(policy.newRow()));

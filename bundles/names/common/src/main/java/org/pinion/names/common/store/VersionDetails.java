@@ -21,8 +21,14 @@ import org.pinion.ipld.dag.DagCbor;
  * The number of a version, and the name's options from that version on.
  *
  * @param number counted from 1; peers that publish without seeing each other's version choose the same one
+ * @param copies how many it had or was getting at its switch; 0 if that is unknown
  */
-public record VersionDetails(long number, NameOptions options) {
+public record VersionDetails(long number, NameOptions options, int copies) {
+    /** The details of a version whose copies were not counted. */
+    public VersionDetails(long number, NameOptions options) {
+        this(number, options, 0);
+    }
+
     /** The number as users see and type it, such as {@code v2}. */
     public String label() {
         return "v" + number;
@@ -32,12 +38,14 @@ public record VersionDetails(long number, NameOptions options) {
         if (!(DagCbor.decode(encoded) instanceof Map<?, ?> row)) {
             throw new IllegalArgumentException("its details have an unknown form");
         }
-        return new VersionDetails(RowFields.number(row, "number"), NameOptions.read(row));
+        return new VersionDetails(
+                RowFields.number(row, "number"), NameOptions.read(row), (int) RowFields.numberOrZero(row, "copies"));
     }
 
     byte[] encode() {
         Map<String, Object> row = new HashMap<>(options.row());
         row.put("number", number);
+        row.put("copies", (long) copies);
         return DagCbor.encode(row);
     }
 }

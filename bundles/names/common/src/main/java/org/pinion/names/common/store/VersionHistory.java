@@ -14,12 +14,11 @@
 package org.pinion.names.common.store;
 
 import java.time.Instant;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +49,8 @@ public final class VersionHistory {
     private final List<NameVersion> latestVersions;
     private final List<NameVersion> keptVersions;
     private final Map<String, VersionEnd> ends = new TreeMap<>();
-    private final Map<String, Instant> displacedAt = new HashMap<>();
+    private final Map<String, Instant> displacedAt;
+    private final List<NameRow> unsettled = new ArrayList<>();
     private final List<PublishAttempt> attempts;
     private final List<NameKey> keys;
     private final String failure;
@@ -59,11 +59,17 @@ public final class VersionHistory {
 
     VersionHistory(String name, Collection<NameRow> rows) {
         this.name = name;
-        this.head = select(rows, NameHead.class).findFirst().orElse(null);
+        NameHead storedHead = select(rows, NameHead.class).findFirst().orElse(null);
         select(rows, VersionEnd.class).forEach(end -> ends.put(end.id(), end));
-        this.allVersions = select(rows, NameVersion.class).sorted(NEWEST_FIRST).toList();
-        this.versions = this.allVersions.stream().filter(this::counts).toList();
-        this.latestVersions = replay(versions, policy().map(VersionPolicy::keep).orElse(0));
+        List<NameVersion> stored =
+                select(rows, NameVersion.class).sorted(NEWEST_FIRST).toList();
+        VersionReplay replay = new VersionReplay(counting(stored, storedHead), ends);
+        this.versions = replay.versions();
+        this.head = storedHead == null || !isFollow() ? storedHead : inheriting(storedHead, versions);
+        this.allVersions = replaced(stored, versions);
+        this.latestVersions = replay.latest(policy().map(VersionPolicy::limit).orElse(0));
+        this.displacedAt = replay.displacedAt();
+        findUnsettled(stored, storedHead);
         this.keptVersions = latestVersions.stream()
                 .filter(version -> !ends.containsKey(version.id()))
                 .toList();
@@ -89,30 +95,49 @@ public final class VersionHistory {
     }
 
     /** One side of a partition can switch a follow to an older record after the other side has seen a newer one. */
-    private boolean counts(NameVersion version) {
-        return isAfterRemoval(version)
-                && allVersions.stream()
+    private static List<NameVersion> counting(List<NameVersion> stored, @Nullable NameHead head) {
+        List<NameVersion> afterRemoval = stored.stream()
+                .filter(version -> head == null || (!head.stopped() && version.sequence() > head.since()))
+                .toList();
+        return afterRemoval.stream()
+                .filter(version -> afterRemoval.stream()
                         .noneMatch(other -> other.sequence() < version.sequence()
-                                && isAfterRemoval(other)
-                                && version.source().isBehind(other.source()));
+                                && version.source().isBehind(other.source())))
+                .toList();
     }
 
-    private boolean isAfterRemoval(NameVersion version) {
-        return head == null || (!head.stopped() && version.sequence() > head.since());
+    private static NameHead inheriting(NameHead stored, List<NameVersion> newestFirst) {
+        return newestFirst.stream()
+                .filter(version -> !version.policy().inheritance().isPending())
+                .findFirst()
+                .map(stored::inheritingFrom)
+                .orElse(stored);
     }
 
-    /** Replays the switches, because a higher limit must not bring back a released version, whose blocks may be gone. */
-    private List<NameVersion> replay(List<NameVersion> newestFirst, int limit) {
-        Deque<NameVersion> kept = new ArrayDeque<>();
-        for (int i = newestFirst.size() - 1; i >= 0; i--) {
-            NameVersion version = newestFirst.get(i);
-            kept.removeIf(older -> older.cid().equals(version.cid()));
-            kept.addFirst(version);
-            while (kept.size() > version.policy().keep()) {
-                displacedAt.put(kept.removeLast().id(), version.time());
+    private static List<NameVersion> replaced(List<NameVersion> stored, List<NameVersion> resolved) {
+        Map<String, NameVersion> byId = new HashMap<>();
+        resolved.forEach(version -> byId.put(version.id(), version));
+        return stored.stream()
+                .map(version -> byId.getOrDefault(version.id(), version))
+                .toList();
+    }
+
+    /** The versions of a follow have the policy of its head, which a peer that was cut off may not have known. */
+    private void findUnsettled(List<NameVersion> stored, @Nullable NameHead storedHead) {
+        NameHead followed =
+                head != null && isFollowed() ? head.withPolicy(head.policy().pending(false)) : null;
+        if (followed != null && !followed.equals(storedHead)) {
+            unsettled.add(followed);
+        }
+        for (int i = stored.size() - 1; i >= 0; i--) {
+            NameVersion version = allVersions.get(i);
+            if (version.policy().inheritance().isPending()) {
+                unsettled.add(version.withPolicy(
+                        followed != null ? followed.policy() : version.policy().pending(false)));
+            } else if (!version.equals(stored.get(i))) {
+                unsettled.add(version);
             }
         }
-        return kept.stream().limit(limit).toList();
     }
 
     private static Map<String, VersionDetails> completeDetails(List<NameVersion> newestFirst) {
@@ -230,6 +255,19 @@ public final class VersionHistory {
     /** When newer versions displaced a version; empty if they have not, or if one of them has its content. */
     public Optional<Instant> displacedAt(NameVersion version) {
         return Optional.ofNullable(displacedAt.get(version.id()));
+    }
+
+    /** A new version with the settings that it inherits from this history. */
+    public NameVersion complete(NameVersion next) {
+        return live().isPresent() ? next.inheritingFrom(versions.get(0)) : next;
+    }
+
+    /**
+     * The rows that are pending or lack what they inherit, as they have to be stored. Only a peer that has caught up may write them, because
+     * that releases the versions which pending rows have spared.
+     */
+    public List<NameRow> unsettled() {
+        return Collections.unmodifiableList(unsettled);
     }
 
     /** The recorded ends by their IDs. */

@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.names.common.store.Inheritance.Setting;
 import org.pinion.spi.PinOptions;
 
 /**
@@ -27,8 +30,9 @@ import org.pinion.spi.PinOptions;
  * @param ttl how long resolvers may cache the name; unused for a follow
  * @param terms what a version asks of its pin: the replication, in which 0 is the cluster's default, and the metadata with the placement
  *     rules. The version of a named pin also has its name, expiry and origins here
+ * @param inheritance which of these, and of the {@link NameOptions}, were not chosen
  */
-public record VersionPolicy(int keep, Duration ttl, PinOptions terms) {
+public record VersionPolicy(int keep, Duration ttl, PinOptions terms, Inheritance inheritance) {
     /** The most versions that can stay pinned. */
     public static final int MAX_KEEP = 50;
 
@@ -37,6 +41,11 @@ public record VersionPolicy(int keep, Duration ttl, PinOptions terms) {
         if (keep < 1 || keep > MAX_KEEP) {
             throw new IllegalArgumentException("keep is " + keep + "; it must be from 1 to " + MAX_KEEP);
         }
+    }
+
+    /** A policy in which everything was chosen. */
+    public VersionPolicy(int keep, Duration ttl, PinOptions terms) {
+        this(keep, ttl, terms, Inheritance.NONE);
     }
 
     /** The policy of a site or a follow. */
@@ -48,6 +57,64 @@ public record VersionPolicy(int keep, Duration ttl, PinOptions terms) {
                         .replication(replicationMin, replicationMax)
                         .metadata(metadata)
                         .build());
+    }
+
+    /** How many versions a switch under this policy leaves pinned. */
+    public int limit() {
+        return inheritance.isPending() ? MAX_KEEP : keep;
+    }
+
+    /** This policy with other terms. */
+    public VersionPolicy withTerms(PinOptions changed) {
+        return new VersionPolicy(keep, ttl, changed, inheritance);
+    }
+
+    /** This policy with another account of what was chosen. */
+    public VersionPolicy withInheritance(Inheritance changed) {
+        return new VersionPolicy(keep, ttl, terms, changed);
+    }
+
+    /** This policy as one that releases nothing yet, or as one that does. */
+    public VersionPolicy pending(boolean isPending) {
+        return withInheritance(new Inheritance(inheritance.settings(), isPending));
+    }
+
+    /** This policy as a peer writes it that has caught up with a majority, or has not. A chosen {@code keep} needs no history. */
+    public VersionPolicy writtenBy(boolean hasCaughtUp) {
+        return pending(!hasCaughtUp && inheritance.has(Setting.KEEP));
+    }
+
+    /** This policy with the settings that it has left out taken from an earlier one. */
+    VersionPolicy inheritingFrom(VersionPolicy earlier) {
+        PinOptions copies = inheritance.choose(Setting.REPLICATION, terms, earlier.terms);
+        // Placement rules, which are among the metadata, cannot apply to a pin that is chosen to be everywhere.
+        boolean isChosenEverywhere = !inheritance.has(Setting.REPLICATION) && terms.replicationMin() < 0;
+        PinOptions described = isChosenEverywhere ? terms : inheritance.choose(Setting.METADATA, terms, earlier.terms);
+        return new VersionPolicy(
+                inheritance.choose(Setting.KEEP, keep, earlier.keep),
+                inheritance.choose(Setting.TTL, ttl, earlier.ttl),
+                pinOptions()
+                        .replication(copies.replicationMin(), copies.replicationMax())
+                        .metadata(described.metadata())
+                        .build(),
+                inheritance);
+    }
+
+    /** The stored form of its inheritance; null if there is none. It has {@code keep}, in whose own field earlier releases read the limit. */
+    byte @Nullable [] encodeInheritance() {
+        if (inheritance.equals(Inheritance.NONE)) {
+            return null;
+        }
+        Map<String, Object> row = new HashMap<>(inheritance.row());
+        row.put("keep", (long) keep);
+        return DagCbor.encode(row);
+    }
+
+    /** This policy, as {@link #read} has returned it, with the result of {@link #encodeInheritance}. */
+    VersionPolicy withEncodedInheritance(byte @Nullable [] encoded) {
+        return encoded != null && DagCbor.decode(encoded) instanceof Map<?, ?> row
+                ? new VersionPolicy((int) RowFields.number(row, "keep"), ttl, terms, Inheritance.read(row))
+                : this;
     }
 
     /** The options that it gives to the pin of a version. */
@@ -71,7 +138,7 @@ public record VersionPolicy(int keep, Duration ttl, PinOptions terms) {
 
     /** A new row with this policy, to which the caller adds its own fields. */
     Map<String, Object> newRow() {
-        Map<String, Object> row = new HashMap<>(Map.of("keep", (long) keep, "ttl", ttl.toMillis()));
+        Map<String, Object> row = new HashMap<>(Map.of("keep", (long) limit(), "ttl", ttl.toMillis()));
         row.putAll(Map.of("rmin", (long) terms.replicationMin(), "rmax", (long) terms.replicationMax()));
         if (!terms.metadata().isEmpty()) {
             row.put("metadata", terms.metadata());

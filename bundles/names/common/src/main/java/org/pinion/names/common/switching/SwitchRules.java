@@ -16,7 +16,7 @@ package org.pinion.names.common.switching;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.spi.ClusterException;
@@ -38,9 +38,10 @@ public interface SwitchRules {
     /**
      * Writes the version, which switches the name.
      *
+     * @param copies for its {@link org.pinion.names.common.store.VersionDetails}
      * @throws HttpStatusException only before the version is written, to give the attempt up
      */
-    NameVersion commit(PublishAttempt attempt);
+    NameStore.Appended commit(PublishAttempt attempt, int copies);
 
     /** What the user should know about the content that has gone live; empty if there is nothing. */
     default String warning() {

@@ -80,7 +80,7 @@ public final class VersionQuota {
     public Optional<Budget> budget(VersionHistory history, String owner, VersionPolicy policy) {
         return budget(
                 owner,
-                history.displacedBy(policy.keep()).stream()
+                history.displacedBy(policy.limit()).stream()
                         .filter(version -> version.owner().equals(owner))
                         .map(NameVersion::cid)
                         .toList());

@@ -16,6 +16,8 @@ package org.pinion.names.common.switching;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
@@ -129,15 +131,24 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
     private Progress commit(StorageStatus copies) {
         // A write that times out may still take effect, so the attempt has to keep the pin until it expires.
         hasEnded = true;
-        NameVersion version;
+        Optional<NameVersion> previous = services.store.get(request.name).live();
+        NameStore.Appended appended;
         try {
-            version = rules.commit(quota.attempt());
+            appended = rules.commit(quota.attempt(), SwitchWarnings.expectedCopies(copies, request.attempt.policy()));
         } catch (HttpStatusException refusal) {
             throw abandon(refusal);
         }
+        NameVersion version = appended.version();
         services.pins.switched(request.name, version);
-        return new Progress(
-                copies, Optional.of(version), (services.pins.metadataWarning(version) + " " + rules.warning()).strip());
+        String warning = Stream.of(
+                        services.pins.metadataWarning(version),
+                        rules.warning(),
+                        previous.map(earlier -> SwitchWarnings.fewerCopies(version, earlier))
+                                .orElse(""),
+                        SwitchWarnings.withoutMajority(appended))
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining(" "));
+        return new Progress(copies, Optional.of(version), warning);
     }
 
     /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */

@@ -140,7 +140,7 @@ public final class FollowEndpoints implements EndpointProvider {
         String name = canonical(call.text("name"));
         requests.checkNoFollower();
         call.exchange().auditTarget(name);
-        return requests.store().get(name);
+        return requests.current(name);
     }
 
     /** One spelling for each name, so that it is followed only once. */

@@ -29,6 +29,7 @@ import org.pinion.json.document.Documents;
 import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.names.Name;
 import org.pinion.json.model.names.PublishProgress;
+import org.pinion.names.common.store.Inheritance;
 import org.pinion.names.common.store.NameOptions;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
@@ -249,8 +250,11 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
 
     private Cursor<PublishProgress> publish(EndpointCall call) {
         VersionHistory history = requests.writable(call);
-        PublishAttempt attempt =
-                attempt(call, history, cid(call), requests.policyWithMetadata(call, history, call.text("ttl")));
+        PublishAttempt attempt = attempt(
+                call,
+                history,
+                cid(call),
+                NameRequests.withOptionsOf(call, requests.policyWithMetadata(call, history, call.text("ttl"))));
         List<PeerId> holders = call.texts("holder").stream().map(PeerId::parse).toList();
         NameOptions options = NameRequests.options(call, history.options());
         return start(
@@ -278,7 +282,13 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                             + live.policy().keep() + "; if the trash or another node has it, run \"publish "
                             + target.cid() + " --name " + name + "\"");
         }
-        PublishAttempt attempt = attempt(call, history, target.cid(), live.policy());
+        PublishAttempt attempt = attempt(
+                call,
+                history,
+                target.cid(),
+                live.policy()
+                        .withInheritance(Inheritance.ALL)
+                        .writtenBy(requests.store().hasCaughtUp()));
         return start(
                 call,
                 new Publication.Request(

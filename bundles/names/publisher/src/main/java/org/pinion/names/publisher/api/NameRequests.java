@@ -20,6 +20,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pinion.common.KeyedLock;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.names.common.store.Inheritance;
+import org.pinion.names.common.store.Inheritance.Setting;
 import org.pinion.names.common.store.NameOptions;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.VersionHistory;
@@ -103,13 +105,19 @@ public final class NameRequests {
         return named(call, call.exchange().caller()::seesName);
     }
 
-    /** The name in the path, which the caller may change. */
+    /** The name in the path, which the caller may change. It has the records of a majority, if one responds. */
     VersionHistory writable(EndpointCall call) {
         VersionHistory history =
                 named(call, name -> SiteNames.mayChange(name, call.exchange().caller()));
         call.exchange().auditTarget(history.name());
         checkNoFollower();
-        return history;
+        return current(history.name());
+    }
+
+    /** A name with the records of a majority, if one responds. */
+    VersionHistory current(String name) {
+        store().catchUp();
+        return store().read(name);
     }
 
     /** Refuses a new version of a user's name that exceeds the {@link UserNameLimits}. */
@@ -189,11 +197,13 @@ public final class NameRequests {
                         new VersionPolicy(settings.get().keep(), settings.get().ttl(), 0, 0, Map.of()));
         PinOptions copies = copies(call, current);
         VersionPolicy policy = new VersionPolicy(
-                call.integer("keep") == 0 ? current.keep() : (int) call.integer("keep"),
-                ttl.isEmpty() ? current.ttl() : DurationParameters.read("ttl", ttl, Duration.ZERO, MAX_TTL),
-                copies.replicationMin(),
-                copies.replicationMax(),
-                current.terms().metadata());
+                        call.integer("keep") == 0 ? current.keep() : (int) call.integer("keep"),
+                        ttl.isEmpty() ? current.ttl() : DurationParameters.read("ttl", ttl, Duration.ZERO, MAX_TTL),
+                        copies.replicationMin(),
+                        copies.replicationMax(),
+                        current.terms().metadata())
+                .withInheritance(leftOut(call, ttl))
+                .writtenBy(store().hasCaughtUp());
         try {
             replication(policy);
         } catch (ClusterException e) {
@@ -207,6 +217,25 @@ public final class NameRequests {
             checkNotWeaker(policy, current, history.name());
         }
         return policy;
+    }
+
+    private static Inheritance leftOut(EndpointCall call, String ttl) {
+        return Inheritance.NONE
+                .with(Setting.KEEP, call.integer("keep") == 0)
+                .with(Setting.TTL, ttl.isEmpty())
+                .with(
+                        Setting.REPLICATION,
+                        call.integer("replication-min") == 0 && call.integer("replication-max") == 0);
+    }
+
+    /** A policy that also says which of the {@link #OPTIONS} a request has left out. */
+    static VersionPolicy withOptionsOf(EndpointCall call, VersionPolicy policy) {
+        return policy.withInheritance(policy.inheritance()
+                .with(Setting.CLEAN_URLS, call.text("clean-urls").isEmpty())
+                .with(Setting.NOT_FOUND_PAGE, call.text("not-found-page").isEmpty())
+                .with(
+                        Setting.HIDDEN,
+                        call.text("hidden").isEmpty() && call.texts("include").isEmpty()));
     }
 
     /** As {@link #policy}, for an endpoint with {@link VersionMetadata#PARAMETERS}. */

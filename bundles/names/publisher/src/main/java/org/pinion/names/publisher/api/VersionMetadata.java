@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pinion.names.common.store.Inheritance;
+import org.pinion.names.common.store.Inheritance.Setting;
 import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -87,8 +89,17 @@ final class VersionMetadata {
             throw new IllegalArgumentException("the metadata has " + chars + " characters, and the limit is "
                     + MAX_CHARS + "; remove some with --clear");
         }
+        boolean isLeftOut = given(call).isEmpty() && cleared(call).isEmpty();
+        // Rules that were given are valid only with the factors with which they were checked.
+        Inheritance inheritance = policy.inheritance()
+                .with(Setting.METADATA, isLeftOut)
+                .with(
+                        Setting.REPLICATION,
+                        policy.inheritance().has(Setting.REPLICATION)
+                                && (isLeftOut || rules(after).isEmpty()));
         return new VersionPolicy(
-                policy.keep(), policy.ttl(), after.replicationMin(), after.replicationMax(), after.metadata());
+                        policy.keep(), policy.ttl(), after.replicationMin(), after.replicationMax(), after.metadata())
+                .withInheritance(inheritance);
     }
 
     private static Set<String> cleared(EndpointCall call) {

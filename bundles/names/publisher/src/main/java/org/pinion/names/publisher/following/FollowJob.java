@@ -34,6 +34,8 @@ import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.names.common.owners.VersionPins;
+import org.pinion.names.common.store.Inheritance;
+import org.pinion.names.common.store.NameChanges;
 import org.pinion.names.common.store.NameHead;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
@@ -54,6 +56,7 @@ import org.pinion.spi.names.ResolveOptions;
 import org.pinion.spi.names.ResolvedName;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.job.Job;
@@ -178,11 +181,17 @@ public final class FollowJob implements AutoCloseable {
         Cid cid = resolve(name, ResolveOptions.DEFAULT).cid;
         VersionHistory history = store.get(name);
         long since = history.isFollowed() ? history.head().orElseThrow().since() : history.lastSequence();
+        // The head that had the known settings is replaced, so this one has to state them.
+        VersionPolicy stated = history.isFollowed()
+                ? policy.withInheritance(
+                        new Inheritance(Set.of(), policy.inheritance().isPending()))
+                : policy;
+        NameChanges changes = store.add(name);
         // The version remembers a lower limit, so that raising it again does not bring back what was released.
         history.live()
-                .filter(live -> policy.keep() < live.policy().keep())
-                .ifPresent(live -> store.put(name, live.withPolicy(policy)));
-        store.put(name, new NameHead(since, false, now(), policy));
+                .filter(live -> stated.limit() < live.policy().limit())
+                .ifPresent(live -> changes.put(live.withPolicy(stated)));
+        changes.put(new NameHead(since, false, now(), stated)).commit(RecordCommit.Durability.MAJORITY_IF_REACHABLE);
         return cid;
     }
 
@@ -193,10 +202,10 @@ public final class FollowJob implements AutoCloseable {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND, name + " is not followed; \"follows ls\" lists the names that are");
         }
-        store.put(
-                name,
-                new NameHead(
-                        history.lastSequence(), true, now(), history.policy().orElseThrow()));
+        store.change(name)
+                .put(new NameHead(
+                        history.lastSequence(), true, now(), history.policy().orElseThrow()))
+                .commit(RecordCommit.Durability.MAJORITY_IF_REACHABLE);
     }
 
     /** Hands the follows that are due to workers, because one lookup can take minutes. */
@@ -351,11 +360,13 @@ public final class FollowJob implements AutoCloseable {
     }
 
     private void switchTo(String name, PublishAttempt attempt) {
-        VersionHistory history = store.get(name);
+        boolean hasCaughtUp = store.catchUp();
+        VersionHistory history = store.read(name);
+        VersionPolicy policy = history.policy().orElseThrow();
         long sequence = history.nextSequence(now(), self);
-        NameVersion version = attempt.succeeded(sequence, sequence, now())
-                .withPolicy(history.policy().orElseThrow());
-        store.put(name, version);
+        NameVersion version =
+                attempt.succeeded(sequence, sequence, now()).withPolicy(hasCaughtUp ? policy : policy.pending(true));
+        store.append(name, version, attempt);
         pins.switched(name, version);
         String message = "the followed name " + name + " is replicated as " + attempt.cid();
         LOG.info(message);

@@ -21,6 +21,8 @@ import org.pinion.common.KeyedLock;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.names.common.store.Inheritance;
+import org.pinion.names.common.store.NameChanges;
 import org.pinion.names.common.store.NameHead;
 import org.pinion.names.common.store.NameKey;
 import org.pinion.names.common.store.NameOptions;
@@ -29,6 +31,7 @@ import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionDetails;
 import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.names.publisher.keys.KeySealer;
 import org.pinion.names.publisher.keys.PublishingPeers;
 import org.pinion.names.publisher.keys.RecordSigner;
@@ -38,6 +41,7 @@ import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.records.RecordCommit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,16 +91,18 @@ public final class NamePublisher {
      *
      * @param origin the origin of the version that a rollback restores; empty otherwise
      */
-    NameVersion switchTo(String name, PublishAttempt attempt, OptionalLong origin, NameOptions options) {
+    NameStore.Appended switchTo(
+            String name, PublishAttempt attempt, OptionalLong origin, NameOptions options, int copies) {
+        VersionPolicy policy = attempt.policy().writtenBy(store.catchUp());
         lock.run(NAMES, () -> generateKeyIfMissing(name));
         // Every version must outlive this peer, also if a member has only just joined.
         peers.survey();
-        NameVersion version = lock.call(NAMES, () -> append(name, attempt, origin, options));
+        NameStore.Appended appended = lock.call(NAMES, () -> append(name, attempt, policy, origin, options, copies));
         announce(
                 "name.switched",
                 name,
-                name + (origin.isPresent() ? " was rolled back to " : " points to ") + version.cid());
-        return version;
+                name + (origin.isPresent() ? " was rolled back to " : " points to ") + attempt.cid());
+        return appended;
     }
 
     private void generateKeyIfMissing(String name) {
@@ -107,15 +113,19 @@ public final class NamePublisher {
         store.put(name, new NameKey(PeerId.of(key), clock.instant(), false, 0, secrets.seal(key)));
     }
 
-    private NameVersion append(String name, PublishAttempt attempt, OptionalLong origin, NameOptions options) {
-        VersionHistory history = store.get(name);
+    private NameStore.Appended append(
+            String name,
+            PublishAttempt attempt,
+            VersionPolicy policy,
+            OptionalLong origin,
+            NameOptions options,
+            int copies) {
+        VersionHistory history = store.read(name);
         long sequence = history.nextSequence(clock.instant(), self);
-        NameVersion version = signer.signAll(
-                history,
-                attempt.succeeded(sequence, origin.orElse(sequence), clock.instant())
-                        .withDetails(new VersionDetails(history.nextNumber(), options)));
-        store.put(name, version);
-        return version;
+        NameVersion version = history.complete(attempt.succeeded(sequence, origin.orElse(sequence), clock.instant())
+                .withPolicy(policy)
+                .withDetails(new VersionDetails(history.nextNumber(), options, copies)));
+        return store.append(name, signer.signAll(history, version), attempt);
     }
 
     /** Publishes the live content again with a higher sequence, which supersedes every other record of the name's keys. */
@@ -129,7 +139,10 @@ public final class NamePublisher {
             PublishAttempt again = PublishAttempt.start(
                             executors.random(), live.cid(), now, now, live.author(), live.policy(), live.source())
                     .ownedBy(live.owner());
-            append(name, again, OptionalLong.of(live.origin()), store.get(name).options());
+            VersionPolicy policy =
+                    live.policy().withInheritance(Inheritance.ALL).writtenBy(store.catchUp());
+            VersionDetails details = store.get(name).details(live);
+            append(name, again, policy, OptionalLong.of(live.origin()), details.options(), details.copies());
         });
     }
 
@@ -153,9 +166,10 @@ public final class NamePublisher {
         lock.run(NAMES, () -> {
             VersionHistory history = store.get(name);
             NameVersion live = history.live().orElseThrow(() -> unknown(name));
-            store.put(
-                    name,
-                    new NameHead(history.nextSequence(clock.instant(), self), false, clock.instant(), live.policy()));
+            store.change(name)
+                    .put(new NameHead(
+                            history.nextSequence(clock.instant(), self), false, clock.instant(), live.policy()))
+                    .commit(RecordCommit.Durability.MAJORITY_IF_REACHABLE);
             announce("name.removed", name, name + " was removed");
         });
     }
@@ -214,7 +228,9 @@ public final class NamePublisher {
                 throw new HttpStatusException(
                         409, name + " is published; remove it first with \"names rm " + name + "\"");
             }
-            history.keys().forEach(key -> store.delete(name, key));
+            NameChanges changes = store.change(name);
+            history.keys().forEach(changes::delete);
+            changes.commit(RecordCommit.Durability.LOCAL);
             announce("name.key.deleted", name, "the key of " + name + " was deleted");
         });
     }

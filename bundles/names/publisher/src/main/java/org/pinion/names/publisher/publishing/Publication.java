@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.names.common.store.NameOptions;
-import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.common.switching.EmptyContent;
@@ -102,8 +102,8 @@ public final class Publication implements SwitchRules {
     }
 
     @Override
-    public NameVersion commit(PublishAttempt attempt) {
-        return publisher.switchTo(request.name, attempt, request.origin, request.options);
+    public NameStore.Appended commit(PublishAttempt attempt, int copies) {
+        return publisher.switchTo(request.name, attempt, request.origin, request.options, copies);
     }
 
     @Override

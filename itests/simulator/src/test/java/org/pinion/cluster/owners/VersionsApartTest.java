@@ -1,0 +1,208 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cluster.owners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pinion.itests.simulator.SimulatedCluster.await;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
+import static org.pinion.itests.testkit.fakes.TrackerFakes.number;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.dag.DagCbor;
+import org.pinion.itests.simulator.SimulatedCluster;
+import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
+import org.pinion.json.model.names.PublishProgress;
+import org.pinion.names.common.store.VersionEnd;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordCommits;
+
+/** The versions of {@code add --replace} under CRDT, while members are offline, full or removed. */
+class VersionsApartTest {
+    @AutoClose
+    private final SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1);
+
+    private SimulatedPeer a;
+    private SimulatedPeer b;
+
+    private void start(int members) {
+        cluster.joining = true;
+        cluster.section("maintenance.trash").put("retention", "0s");
+        cluster.start(members).settle();
+        a = cluster.peer(0);
+        b = cluster.peer(1);
+    }
+
+    private void stop(SimulatedPeer peer) {
+        peer.kill();
+        cluster.settle();
+    }
+
+    private void restart(SimulatedPeer peer) {
+        peer.start();
+        cluster.settle();
+    }
+
+    private static Pin nightly(int content) {
+        return Pin.of(
+                cid(content),
+                PinOptions.builder().name("nightly").replication(-1, -1).build());
+    }
+
+    private PublishProgress run(SimulatedPeer peer, int content, int keep) {
+        PublishProgress last = peer.operator().replace(nightly(content), keep);
+        cluster.settle();
+        return last;
+    }
+
+    private static void assertKept(SimulatedPeer peer, Integer... contents) {
+        assertThat(peer.operator().list()).map(pin -> number(pin.cid())).containsOnly(contents);
+        assertThat(peer.node.copies).map(TrackerFakes::number).containsOnly(contents);
+    }
+
+    /** The limit in each row, which is all that release 0.3.0 reads of it. */
+    private static List<Object> storedLimits(SimulatedPeer peer) {
+        return peer.get(ClusterRecords.class)
+                .scan("pin-names", "")
+                .filter(row -> row.key().contains(" version "))
+                .<Object>map(row -> ((Map<?, ?>) DagCbor.decode(row.value())).get("keep"))
+                .take(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aRunWithoutTheHistoryInheritsTheChosenNumber(int members) {
+        start(members);
+        List<SimulatedPeer> others = cluster.peers.subList(1, members);
+        others.forEach(this::stop);
+        IntStream.rangeClosed(1, 3).forEach(content -> run(a, content, 7));
+        stop(a);
+        others.forEach(this::restart);
+
+        run(b, 4, 0);
+        restart(a);
+        cluster.settle();
+
+        cluster.peers.forEach(peer -> assertKept(peer, 1, 2, 3, 4));
+        assertThat(storedLimits(a)).containsExactly(7L, 7L, 7L, 7L);
+    }
+
+    @Test
+    void aLonePeerReleasesNothingUntilItHasCaughtUpUnlessItIsGivenANumber() {
+        start(2);
+        run(a, 1, 0);
+        stop(a);
+        Instant began = cluster.now();
+
+        PublishProgress last = b.operator().replace(nightly(2), 0);
+
+        assertThat(cluster.now()).isBefore(began.plusSeconds(2));
+        assertThat(last.hint()).contains("no majority", "earlier versions stay");
+        cluster.settle();
+        assertKept(b, 1, 2);
+        assertThat(storedLimits(b)).containsOnly(1L, 50L);
+
+        restart(a);
+        assertKept(b, 2);
+        stop(a);
+        run(b, 3, 1);
+        assertKept(b, 3);
+    }
+
+    @Test
+    void aHigherNumberThatALonePeerHasMissedHolds() {
+        start(2);
+        run(a, 1, 1);
+        stop(b);
+        run(a, 2, 3);
+        stop(a);
+        restart(b);
+
+        run(b, 3, 0);
+        restart(a);
+
+        cluster.peers.forEach(peer -> assertKept(peer, 1, 2, 3));
+    }
+
+    @Test
+    void aNameWhoseVersionsWereRemovedBeginsAnew() {
+        start(2);
+        run(a, 1, 7);
+        a.operator().call("VersionRemove", "name=nightly");
+        cluster.settle();
+
+        run(b, 2, 0);
+        run(b, 3, 0);
+
+        assertKept(a, 3);
+    }
+
+    @Test
+    void aRestartedPeerFreesReleasedVersionsOnceAMajorityAgrees() {
+        start(3);
+        stop(cluster.peer(2));
+        restart(b);
+
+        IntStream.rangeClosed(1, 3).forEach(content -> run(a, content, 0));
+
+        assertKept(b, 3);
+    }
+
+    @Test
+    void aRunWithFewerCopiesThanTheOneBeforeWarns() {
+        start(3);
+        assertThat(run(a, 1, 0).hint()).isNull();
+        assertThat(run(a, 2, 0).hint()).isNull();
+        stop(b);
+
+        assertThat(run(a, 3, 0).hint()).contains("this version has 2 copies, and v2 had 3");
+    }
+
+    @Test
+    void aPeerThatLacksRecordsReleasesNothingUntilItHasCaughtUp() {
+        start(2);
+        run(a, 1, 1);
+        AtomicBoolean isBehind = new AtomicBoolean(true);
+        cluster.peers.forEach(peer -> peer.override(RecordCommits.class, "isBehind", none -> isBehind.get()));
+        String version =
+                a.get(ClusterRecords.class).scan("pin-names", "").take(1).get(0).key();
+        Pin expiring = Pin.of(
+                cid(2),
+                PinOptions.builder()
+                        .expireAt(cluster.in(Duration.ofSeconds(30)))
+                        .build());
+        List.of(expiring, Pin.of(cid(3), PinOptions.NONE)).forEach(a.operator()::pin);
+
+        byte[] end = DagCbor.encode(new VersionEnd("", cluster.now(), false).row());
+        await(a.get(ClusterRecords.class).put("pin-names", version.replace(" version ", " ") + " end", end));
+        a.operator().unpin(cid(3));
+        cluster.run(Duration.ofMinutes(15));
+        assertThat(b.operator().list()).map(pin -> number(pin.cid())).containsOnly(1, 2);
+
+        isBehind.set(false);
+        cluster.run(Duration.ofMinutes(15));
+        assertThat(b.operator().list()).isEmpty();
+    }
+}
