@@ -63,6 +63,11 @@ final class RemovalQuorum {
             return counted >= needed();
         }
 
+        String toStart() {
+            int lacking = needed() - counted;
+            return (lacking == missing.size() ? "" : lacking + " of ") + absent();
+        }
+
         String absent() {
             return ReportTexts.firstOf(missing, MAX_NAMED);
         }
@@ -85,8 +90,8 @@ final class RemovalQuorum {
                     ErrorCode.NOT_ENOUGH_PEERS,
                     snapshots.snapshot().of(leaving).name() + " was not removed: " + reachable.needed() + " of the "
                             + reachable.voters + " members have to know of the removal, and only " + reachable.counted
-                            + " can be reached without it. Start " + (reachable.needed() - reachable.counted) + " of "
-                            + reachable.absent() + ", or use --force. After --force, what it commits together with"
+                            + " can be reached without it. Start " + reachable.toStart()
+                            + ", or use --force. After --force, what it commits together with"
                             + " them stands, until they hear of the removal");
         }
     }

@@ -64,7 +64,7 @@ class RemovalQuorumTest {
         SimulatedPeer leaving = start(members, running);
 
         assertThatThrownBy(() -> cluster.peer(0).operator().removePeer(leaving.id.toString()))
-                .hasMessageContainingAll("was not removed", "Start 1 of peer" + running, "--force");
+                .hasMessageContainingAll("was not removed", "peer" + running, "--force");
         assertThat(trusts(cluster.peer(0), leaving)).isTrue();
     }
 
@@ -76,7 +76,7 @@ class RemovalQuorumTest {
 
         for (SimulatedPeer at : List.of(cluster.peer(0), leaving)) {
             assertThatThrownBy(() -> at.operator().removePeer(leaving.id.toString()))
-                    .hasMessageContaining("Start 1 of peer1");
+                    .hasMessageContaining("Start peer1,");
         }
     }
 

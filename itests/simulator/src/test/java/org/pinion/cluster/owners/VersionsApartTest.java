@@ -160,6 +160,26 @@ class VersionsApartTest {
     }
 
     @Test
+    void anAcknowledgedVersionSurvivesTheForcedRemovalOfItsWriter() {
+        start(3);
+        SimulatedPeer c = cluster.peer(2);
+        run(a, 1, 2);
+        stop(a);
+        assertThat(run(c, 2, 0).hint()).doesNotContain("majority");
+        List.of(b, c).forEach(this::stop);
+        restart(a);
+
+        a.operator().forceRemoval(c.id.toString());
+        restart(b);
+
+        for (SimulatedPeer member : List.of(a, b)) {
+            assertThat(member.operator().column("state", "VersionList", "name=nightly"))
+                    .containsExactly("live", "kept");
+            assertKept(member, 1, 2);
+        }
+    }
+
+    @Test
     void aRestartedPeerFreesReleasedVersionsOnceAMajorityAgrees() {
         start(3);
         stop(cluster.peer(2));

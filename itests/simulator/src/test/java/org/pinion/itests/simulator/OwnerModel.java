@@ -96,6 +96,11 @@ final class OwnerModel {
         private boolean over;
         private boolean doubtful;
 
+        /** Whether a majority has acknowledged it, and no member has been lost since. */
+        private boolean isFinal;
+
+        private boolean hasOutlivedPeer;
+
         private Command(List<Cid> cids) {
             this.cids = cids;
         }
@@ -111,6 +116,24 @@ final class OwnerModel {
             if (succeeded) {
                 onSuccess.run();
             }
+        }
+
+        /** Notes that a majority has acknowledged it, so that it survives the removal of its peer. */
+        void reachedMajority() {
+            isFinal = true;
+        }
+
+        /** Adds an action for the case that it is lost with its peer. */
+        void ifDoubtful(Runnable action) {
+            Runnable earlier = ifDoubtful;
+            ifDoubtful = () -> {
+                earlier.run();
+                action.run();
+            };
+        }
+
+        boolean isDoubtful() {
+            return doubtful;
         }
 
         boolean isOver() {
@@ -227,6 +250,11 @@ final class OwnerModel {
         return command;
     }
 
+    /** The attempt of a peer whose clock is ahead keeps its pin for that much longer, if the peer cannot end it. */
+    void mayLinger(Cid cid) {
+        subjects.get(cid).mayLackRecord = true;
+    }
+
     /** A running command may turn an owner's claims on some content into versions, which ends them. */
     void mayTakeOver(Command command, String owner, List<Cid> cids) {
         if (!cids.isEmpty()) {
@@ -235,11 +263,7 @@ final class OwnerModel {
         for (Cid cid : cids) {
             release(cid, owner::equals);
             subjects.get(cid).named = true;
-            Runnable earlier = command.ifDoubtful;
-            command.ifDoubtful = () -> {
-                earlier.run();
-                subjects.get(cid).mayLackRecord = true;
-            };
+            command.ifDoubtful(() -> subjects.get(cid).mayLackRecord = true);
         }
     }
 
@@ -253,10 +277,26 @@ final class OwnerModel {
         owners.forEach(owner -> subjects.get(cid).may.merge(owner, promise, Promise::weakest));
     }
 
-    /** Under CRDT, the commands of a peer that not all members know of are lost with its disk or its membership. */
+    /** Whether one of these owners must have its content. */
+    boolean isBoundTo(Predicate<String> owners) {
+        return subjects.values().stream()
+                .flatMap(subject -> subject.must.stream())
+                .anyMatch(owners);
+    }
+
+    /**
+     * Under CRDT, the commands of a peer that not all members know of are lost with its disk or its membership. Those that a majority has
+     * acknowledged survive the loss of one member.
+     */
     void doubt(SimulatedPeer peer) {
+        if (cluster.mode == SimulatedCluster.Mode.RAFT) {
+            return;
+        }
         for (Command command : unsettled) {
-            if (command.peer == peer && cluster.mode == SimulatedCluster.Mode.CRDT) {
+            command.isFinal &= command.peer == peer;
+            if (command.isFinal) {
+                command.hasOutlivedPeer = true;
+            } else if (command.peer == peer || command.hasOutlivedPeer) {
                 command.doubtful = true;
                 command.ifDoubtful.run();
                 command.succeeded = false;

@@ -59,10 +59,10 @@ final class RandomFaults {
             case 1 -> peer.beforePinWrite.add(() -> apply(peer + " is killed before it writes a pin", peer::kill));
             case 2 ->
                 peer.beforeRecordWrite.add(() -> apply(peer + " is killed before it writes a record", peer::kill));
-            case 3 -> apply(peer + " is cut off", () -> cluster.partition(peer.index));
+            case 3 -> cutOff(peer);
             case 4 -> apply(peer + " receives no pins", () -> cluster.pinLog.hold(peer));
             case 5 -> apply(peer + " receives no records", () -> cluster.recordLog.hold(peer));
-            case 6 -> apply(peer + " has a full disk", () -> peer.diskFull = true);
+            case 6 -> fillDisk(peer);
             case 7 -> apply(peer + " stops " + feature, () -> peer.process().stop(feature));
             case 8 -> setClock();
             case 9 -> stayAway(peer);
@@ -70,6 +70,14 @@ final class RandomFaults {
             case 11 -> losePower();
             default -> heal();
         }
+    }
+
+    void cutOff(SimulatedPeer peer) {
+        apply(peer + " is cut off", () -> cluster.partition(peer.index));
+    }
+
+    void fillDisk(SimulatedPeer peer) {
+        apply(peer + " has a full disk", () -> peer.diskFull = true);
     }
 
     /** Keeps a peer away, or kills all. */

@@ -68,6 +68,11 @@ final class RandomMembership {
     /** The processes that ran when the last removal was acknowledged. */
     private final Set<SimulatedProcess> runningAtRemoval = new HashSet<>();
 
+    /** The peers whose removal too few members knew of when it was reported. */
+    private final Set<SimulatedPeer> forcedOut = new HashSet<>();
+
+    private int losses;
+
     /** The peer that is to be removed, until all members know that it was. */
     private SimulatedPeer leaving;
 
@@ -104,11 +109,11 @@ final class RandomMembership {
             return;
         }
         if (cluster.mode == SimulatedCluster.Mode.RAFT || hasOtherSources(leaving)) {
-            remove(at, leaving);
+            remove(at, leaving, random.nextInt(3) == 0);
         } else if (cluster.connected(at, leaving)) {
             // The only current member must be reached, because the removal of an unreachable peer gives up what only it
             // has.
-            remove(at, leaving);
+            remove(at, leaving, false);
             cluster.run(PROBE);
         }
     }
@@ -121,14 +126,16 @@ final class RandomMembership {
         model.diskReplaced(peer);
     }
 
-    private void remove(SimulatedPeer at, SimulatedPeer peer) {
-        log.accept(at + ": peers rm " + peer);
+    private void remove(SimulatedPeer at, SimulatedPeer peer, boolean force) {
+        log.accept(at + ": peers rm " + (force ? "--force " : "") + peer);
         if (!model.isSettled()) {
             unheard.add(peer);
         }
         model.doubt(peer);
-        CompletableFuture<PeerRemoval.Progress> removal =
-                at.process().call(() -> at.operator().removePeer(peer.id.toString()));
+        CompletableFuture<PeerRemoval.Progress> removal = at.process()
+                .call(() -> force
+                        ? at.operator().forceRemoval(peer.id.toString())
+                        : at.operator().removePeer(peer.id.toString()));
         removals.put(
                 removal.whenComplete((last, failure) -> {
                     log.accept("    "
@@ -137,6 +144,9 @@ final class RandomMembership {
                                     : ClusterException.of(failure).getMessage()) + ": peers rm " + peer);
                     if (failure == null) {
                         removed.putIfAbsent(peer, at);
+                        if (last.notice().contains("stands")) {
+                            forcedOut.add(peer);
+                        }
                         runningAtRemoval.clear();
                         cluster.peers.stream()
                                 .filter(SimulatedPeer::isUp)
@@ -176,6 +186,10 @@ final class RandomMembership {
         log.accept(peer + ", which was removed, writes a record and unpins " + TrackerFakes.number(cid));
         unheard.add(peer);
         peer.isOutsider = true;
+        if (forcedOut.contains(peer)) {
+            // A majority that is unaware of the removal deletes its copies. The pin is restored all the same.
+            model.copyDamaged(cid).finish(false);
+        }
         var unusedRecord =
                 peer.process().call(() -> peer.get(ClusterRecords.class).put(OUTSIDERS, peer.toString(), new byte[0]));
         var unusedUnpin = peer.process().call(() -> peer.pin(cid).map(peer.get(Consensus.class)::logUnpin));
@@ -195,7 +209,13 @@ final class RandomMembership {
         return behind.contains(peer);
     }
 
+    /** How often a member has left or has lost its disk. */
+    int losses() {
+        return losses;
+    }
+
     void diskReplaced(SimulatedPeer peer) {
+        losses++;
         behind.add(peer);
     }
 
@@ -206,6 +226,7 @@ final class RandomMembership {
                 && cluster.members().stream().allMatch(peer -> peer == leaving || knowsOfRemoval(peer, leaving))) {
             log.accept("all members know that " + leaving + " was removed");
             cluster.former.add(leaving);
+            losses++;
             model.diskReplaced(leaving);
             leaving = null;
         }
@@ -256,7 +277,7 @@ final class RandomMembership {
                 List<SimulatedPeer> others =
                         cluster.open().stream().filter(peer -> peer != leaving).toList();
                 if (!others.isEmpty()) {
-                    remove(others.get(cluster.loop.random.nextInt(others.size())), leaving);
+                    remove(others.get(cluster.loop.random.nextInt(others.size())), leaving, false);
                 }
             }
         }

@@ -120,7 +120,7 @@ final class RandomRun {
         revocations = new RandomRevocations(cluster, membership, this::log);
         invariants = new ClusterInvariants(cluster, CIDS);
         waits = new RandomWaits(cluster, this::log);
-        versions = new RandomVersions(cluster, model, CIDS);
+        versions = new RandomVersions(cluster, model, membership, CIDS);
         allocations = new AllocationInvariants(cluster, CIDS, membership::isLeaving);
         goUnpins = new GoUnpinInvariant(cluster, model);
         cluster.writeCheck = this::checkWrite;
@@ -194,6 +194,18 @@ final class RandomRun {
             // Names meet the other owners of their content.
             kinds = List.of(
                     this::replace, this::replace, this::replace, this::operatorClaims, this::userClaims, oneOf(kinds));
+        } else if (random.nextInt(4) == 0) {
+            // Versions are written by peers that lack the history, and that are removed or lose their disks afterwards.
+            kinds = List.of(
+                    this::replace,
+                    this::replace,
+                    this::writeApart,
+                    revocations::revoke,
+                    membership::change,
+                    faults::interrupt,
+                    faults::inject,
+                    oneOf(List.<Consumer<SimulatedPeer>>of(
+                            disks::change, faults::fillDisk, this::restore, faults::interrupt)));
         }
         faults.beginObserving();
         int longPause = random.nextInt(STEPS * 10);
@@ -237,6 +249,7 @@ final class RandomRun {
         });
         inFlight.keySet().removeIf(OwnerModel.Command::isOver);
         faults.observe();
+        versions.observe();
         allocations.observe();
         goUnpins.observe();
         membership.check();
@@ -570,6 +583,26 @@ final class RandomRun {
     private void replace(SimulatedPeer peer) {
         RandomVersions.Step step = versions.replace(peer, cid);
         start(peer, step.text(), step.command(), step.call());
+    }
+
+    /** Both sides of a partition write versions and revoke, one side may remove a peer, and then the faults end. */
+    private void writeApart(SimulatedPeer lone) {
+        faults.cutOff(lone);
+        advance(SimulatedCluster.PING.multipliedBy(3));
+        for (SimulatedPeer peer : List.of(oneOf(cluster.peers), oneOf(cluster.peers), lone)) {
+            cid = oneOf(CIDS);
+            if (peer.isUp() && peer.process().hasJoined() && !membership.isRemoved(peer)) {
+                replace(peer);
+                revocations.revoke(peer);
+                advance(Duration.ofSeconds(3));
+            }
+        }
+        if (random.nextInt(3) == 0 && lone.isUp() && !membership.isRemoved(lone)) {
+            membership.change(lone);
+            advance(Duration.ofSeconds(10));
+        }
+        faults.heal();
+        advance(Duration.ofSeconds(30));
     }
 
     private void restore(SimulatedPeer peer) {

@@ -16,11 +16,14 @@ package org.pinion.itests.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.number;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,29 +40,52 @@ import org.pinion.toolkit.internal.PinNames;
 /**
  * Runs of {@code add --replace} by the operator and by a user, under the same name. Each run is an owner in the {@link OwnerModel}, and may
  * end only the earlier runs of its own user, so the model notices a kept version that loses its pin, and any harm to another owner.
+ * Most runs give no {@code --keep}, and have to honor the last one that was given.
  */
 final class RandomVersions {
     private static final String NAME = "nightly";
     private static final String USER = "alice";
+    private static final int MAX_KEEP = 4;
 
     private final SimulatedCluster cluster;
     private final OwnerModel model;
     private final List<Cid> cids;
-    private final int keep;
-    private final Map<String, Run> lastRuns = new HashMap<>();
+    private final RandomMembership membership;
+    private final Map<String, Name> names = new HashMap<>();
     private final Set<Cid> everVersions = new HashSet<>();
     private int runs;
+    private boolean hadWrongClock;
 
-    private record Run(String owner, Cid cid) {}
+    /** {@code endable} has the versions that it may displace: earlier ones, and those of the runs that began before its end. */
+    private record Run(String owner, Cid cid, OwnerModel.Command command, Set<String> endable) {}
+
+    /** The runs of one user, oldest first, and the bounds of the {@code --keep} that is in effect after them. */
+    private static final class Name {
+        final List<Run> runs = new ArrayList<>();
+        int minKeep = 1;
+        int maxKeep = 1;
+
+        /** The earlier runs whose versions a run with new content must leave alone. */
+        Set<String> spared(Cid next, int keep) {
+            Set<Cid> newer = new HashSet<>(Set.of(next));
+            Set<String> spared = new HashSet<>();
+            for (int i = runs.size() - 1; i >= 0 && i > runs.size() - keep; i--) {
+                if (newer.add(runs.get(i).cid)) {
+                    spared.add(runs.get(i).owner);
+                }
+            }
+            return spared;
+        }
+    }
 
     /** A command that is ready to start. */
     record Step(String text, OwnerModel.Command command, Runnable call) {}
 
-    RandomVersions(SimulatedCluster cluster, OwnerModel model, List<Cid> cids) {
+    RandomVersions(SimulatedCluster cluster, OwnerModel model, RandomMembership membership, List<Cid> cids) {
         this.cluster = cluster;
         this.model = model;
+        this.membership = membership;
         this.cids = cids;
-        keep = 1 + cluster.loop.random.nextInt(2);
     }
 
     static boolean isVersion(String owner) {
@@ -70,28 +96,98 @@ final class RandomVersions {
         return owner.startsWith(NAME + " of " + user + " ");
     }
 
+    /** A wrong clock can change the order of versions, and so which choice is the last. It runs after every step. */
+    void observe() {
+        hadWrongClock |= cluster.peers.stream().anyMatch(peer -> !peer.clockOffset.isZero());
+    }
+
     Step replace(SimulatedPeer peer, Cid cid) {
-        String user = cluster.loop.random.nextBoolean() ? USER : RandomRun.OPERATOR;
-        int copies = 1 + cluster.loop.random.nextInt(2);
+        Random random = cluster.loop.random;
+        String user = random.nextInt(3) == 0 ? USER : RandomRun.OPERATOR;
+        Name name = names.computeIfAbsent(user, none -> new Name());
+        int copies = 1 + random.nextInt(2);
+        int keep = random.nextInt(3) == 0 || name.runs.isEmpty() ? random.nextInt(MAX_KEEP + 1) : 0;
+        Run run = begin(user, cid, copies, keep);
+        if (peer.clockOffset.compareTo(Duration.ZERO) > 0) {
+            model.mayLinger(cid);
+        }
+        boolean overlaps = name.runs.stream().anyMatch(other -> !other.command.isOver());
+        name.runs.add(run);
+        Pin pin = Pin.of(
+                cid, PinOptions.builder().name(NAME).replication(copies, copies).build());
+        SimulatedClient client = user.equals(USER) ? peer.as(Caller.user(USER, Role.OWN, "")) : peer.operator();
+        String text =
+                run.owner + " is " + number(cid) + " (" + copies + " copies" + (keep > 0 ? ", keep " + keep : "") + ")";
+        return new Step(text, run.command, () -> {
+            mayTakeOver(client, user, run);
+            boolean knowsMembers = !membership.isBehind(peer);
+            int losses = membership.losses();
+            String hint = String.valueOf(client.replace(pin, keep).hint());
+            if (knowsMembers && losses == membership.losses() && !hint.contains("majority")) {
+                run.command.reachedMajority();
+            }
+            if (keep == 0) {
+                forgetChoiceIfEnded(user);
+            } else if (!overlaps
+                    && !hadWrongClock
+                    && !run.command.isDoubtful()
+                    && name.runs.indexOf(run) == name.runs.size() - 1) {
+                name.minKeep = keep;
+                name.maxKeep = keep;
+            }
+        });
+    }
+
+    private Run begin(String user, Cid cid, int copies, int keep) {
+        Name name = names.get(user);
+        if (keep == 0) {
+            forgetChoiceIfEnded(user);
+        } else {
+            name.minKeep = Math.min(name.minKeep, keep);
+            name.maxKeep = Math.max(name.maxKeep, keep);
+        }
         String owner = NAME + " of " + user + " #" + ++runs;
-        Run last = lastRuns.put(user, new Run(owner, cid));
-        String spared = keep > 1 && last != null && !last.cid.equals(cid) ? last.owner : "";
+        Set<String> spared = name.spared(cid, keep == 0 ? name.minKeep : keep);
+        Set<String> endable = name.runs.stream().map(Run::owner).collect(Collectors.toCollection(HashSet::new));
+        name.runs.stream().filter(run -> !run.command.isOver()).forEach(run -> run.endable.add(owner));
         everVersions.add(cid);
         OwnerModel.Command command = model.replace(
                 owner,
                 cid,
                 new OwnerModel.Promise(copies, true, Instant.MAX),
-                other -> other.equals(RandomRun.RESTORED) || (isVersionOf(other, user) && !other.equals(spared)));
-        Pin pin = Pin.of(
-                cid, PinOptions.builder().name(NAME).replication(copies, copies).build());
-        SimulatedClient client = user.equals(USER) ? peer.as(Caller.user(USER, Role.OWN, "")) : peer.operator();
-        return new Step(owner + " is " + number(cid) + " (" + copies + " copies, keep " + keep + ")", command, () -> {
-            List<Cid> plain =
-                    cids.stream().filter(one -> hasPlainPin(client, one)).toList();
-            everVersions.addAll(plain);
-            model.mayTakeOver(command, user, plain);
-            client.replace(pin, keep);
-        });
+                other -> other.equals(RandomRun.RESTORED)
+                        || (isVersionOf(other, user)
+                                && !spared.contains(other)
+                                && (hadWrongClock || endable.contains(other))));
+        if (keep > 0) {
+            command.ifDoubtful(() -> {
+                name.maxKeep = MAX_KEEP;
+                giveUpVersions(user);
+            });
+        }
+        return new Run(owner, cid, command, endable);
+    }
+
+    /** A name whose versions have all been unpinned begins anew, with one version. */
+    private void forgetChoiceIfEnded(String user) {
+        if (!model.isBoundTo(owner -> isVersionOf(owner, user))) {
+            names.get(user).minKeep = 1;
+        }
+    }
+
+    private void giveUpVersions(String user) {
+        names.get(user).minKeep = 1;
+        cids.forEach(cid -> model.release(cid, owner -> isVersionOf(owner, user)));
+    }
+
+    /** The pins that are taken over become versions, which may displace others. */
+    private void mayTakeOver(SimulatedClient client, String user, Run run) {
+        List<Cid> plain = cids.stream().filter(one -> hasPlainPin(client, one)).toList();
+        everVersions.addAll(plain);
+        model.mayTakeOver(run.command, user, plain);
+        if (!plain.isEmpty()) {
+            giveUpVersions(user);
+        }
     }
 
     /** Merges, updates and restores give the name to plain pins. */
@@ -127,10 +223,9 @@ final class RandomVersions {
         cluster.members()
                 .forEach(peer ->
                         assertThat(keptAt(peer)).as("the versions at %s", peer).isEqualTo(kept));
-        assertThat(kept.stream()
-                        .collect(Collectors.groupingBy(PinNames.KeptVersion::user))
-                        .values())
-                .as("the versions of each user")
-                .allMatch(versions -> versions.size() <= keep);
+        names.forEach((user, name) -> assertThat(kept)
+                .as("the versions of %s", user)
+                .filteredOn(version -> version.user().equals(user.equals(USER) ? USER : ""))
+                .hasSizeLessThanOrEqualTo(name.maxKeep));
     }
 }
