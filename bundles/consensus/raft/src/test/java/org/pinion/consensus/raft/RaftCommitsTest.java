@@ -103,6 +103,22 @@ class RaftCommitsTest {
     }
 
     @Test
+    void aFullMemberThatHasWonAnElectionLeavesTheLeadershipToOneWithSpace() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            TestPeer b = cluster.start("b");
+            b.full = true;
+            commit(a, Durability.LOCAL, put("t", "does not fit"));
+
+            a.close(); // It hands the leadership over.
+            cluster.start("a");
+
+            commit(b, Durability.MAJORITY, new Write("t", "does not fit", null));
+            assertThat(barrier(b).get("t", "does not fit")).isEmpty();
+        }
+    }
+
+    @Test
     void underALeaderOfTheLastReleaseOneGuardedPutWorksAndReadsWait() {
         try (TestCluster cluster = new TestCluster(folder)) {
             TestPeer a = cluster.start("a");

@@ -328,6 +328,18 @@ public final class RatisEngine implements AutoCloseable {
                 .thenApply(done -> null);
     }
 
+    /** Returns true if this peer has won an election, but has yet to apply the entries before its term. */
+    public boolean isLeaderWithoutBeingReady() {
+        return division.getInfo().isLeader() && !isLeader();
+    }
+
+    /** Makes this peer a follower, which causes an election. Unlike a transfer, it works before the leader is ready. */
+    public CompletableFuture<Void> resign(Duration timeout) {
+        return reply(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
+                        client, self, RatisFiles.GROUP, calls.incrementAndGet(), null, timeout.toMillis())))
+                .thenApply(done -> null);
+    }
+
     @FunctionalInterface
     private interface Request {
         CompletableFuture<RaftClientReply> send() throws IOException;

@@ -367,13 +367,24 @@ public final class MemberManager {
         return done;
     }
 
-    /** Starts a leadership transfer if this peer is the leader. Thread-safe; does not block. */
+    /** Starts to give up the leadership, if this peer has it. Thread-safe; does not block. */
     public void stepDownAsync() {
         lane.executeAlways(() -> {
             if (engine.isLeader() && handingOver.isDone()) {
                 handingOver = transferLeadership().handle((done, nobody) -> null);
+            } else if (engine.isLeaderWithoutBeingReady() && handingOver.isDone()) {
+                handingOver = resignIfOvertaken().handle((done, failed) -> null);
             }
         });
+    }
+
+    /** A member that cannot apply the log may still win an election. It never gets ready, so it has to make way for one that can. */
+    private CompletableFuture<Void> resignIfOvertaken() {
+        return state().toCompletableFuture()
+                .thenCompose(
+                        state -> state.members().stream().anyMatch(member -> member.applied() > engine.appliedIndex())
+                                ? outsideEngineLocks(() -> engine.resign(TRANSFER_TIMEOUT))
+                                : CompletableFuture.completedFuture(null));
     }
 
     /** Transfers leadership before this peer stops. Blocks for a few seconds at most. */

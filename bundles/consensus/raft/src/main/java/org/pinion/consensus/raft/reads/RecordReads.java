@@ -94,6 +94,12 @@ public final class RecordReads implements BarrierReader.Replica {
         return brieflyAwait(index).thenRun(() -> acknowledged.accumulateAndGet(index, Math::max));
     }
 
+    /** As {@link #readable} for the leader's last entry at a rejection, which may never be committed. Never blocks. */
+    public CompletableFuture<Void> readableIfCommitted(long index) {
+        return brieflyAwait(index)
+                .thenRun(() -> acknowledged.accumulateAndGet(Math.min(index, engine.commitIndex()), Math::max));
+    }
+
     private CompletableFuture<Void> brieflyAwait(long index) {
         return machine.examined(index).copy().completeOnTimeout(null, LOCAL_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -16,7 +16,6 @@ package org.pinion.consensus.raft.writes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RecordChange;
@@ -90,12 +89,12 @@ public record CommitSender(
 
     /** Also after a rejection the caller's next read has to show the log up to the response. */
     private CompletionStage<Outcome> outcome(ConditionalResponse response, boolean local) {
-        boolean accepted = response.accepted().get(0);
         long index = response.index();
-        CompletableFuture<Void> visible = !local
-                ? reads.readable(index)
-                : accepted ? engine.shown(index, timeout) : engine.applied(index, timeout);
-        return visible.thenApply(done -> accepted ? Outcome.STORED_AT_MAJORITY : Outcome.REJECTED);
+        return response.accepted().get(0)
+                ? (local ? engine.shown(index, timeout) : reads.readable(index))
+                        .thenApply(done -> Outcome.STORED_AT_MAJORITY)
+                : (local ? engine.applied(index, timeout) : reads.readableIfCommitted(index))
+                        .thenApply(done -> Outcome.REJECTED);
     }
 
     /** A leader of release 0.3.0 checks a condition only for one change, so the others follow in a second entry. */
