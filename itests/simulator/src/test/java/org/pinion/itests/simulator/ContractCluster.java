@@ -19,6 +19,7 @@ import java.util.Map;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.ContractPeer;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.state.PinState;
 
 /** Simulated peers without optional bundles, for the contract tests that the real components pass too. */
@@ -56,7 +57,11 @@ final class ContractCluster implements AutoCloseable {
         }
 
         @Override
-        public PinState pins() {
+        public ClusterRecords records() {
+            return consensus;
+        }
+
+        PinState pins() {
             return consensus.state;
         }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.pinion.itests.testkit.contract.ContractPeer;
 import org.pinion.itests.testkit.contract.ReplicatedLogContract;
+import org.pinion.spi.state.PinState;
 
 class SimulatedRaftReplicationTest extends ReplicatedLogContract {
     @AutoClose
@@ -25,5 +26,10 @@ class SimulatedRaftReplicationTest extends ReplicatedLogContract {
     @Override
     protected List<ContractPeer> startTwo() {
         return peers.startTwo();
+    }
+
+    @Override
+    protected PinState pinsOf(ContractPeer peer) {
+        return ((ContractCluster.Running) peer).pins();
     }
 }

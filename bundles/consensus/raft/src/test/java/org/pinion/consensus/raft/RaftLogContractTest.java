@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.contract.ContractPeer;
 import org.pinion.itests.testkit.contract.ReplicatedLogContract;
+import org.pinion.spi.state.PinState;
 
 @Tag("slow")
 class RaftLogContractTest extends ReplicatedLogContract {
@@ -33,5 +34,10 @@ class RaftLogContractTest extends ReplicatedLogContract {
     protected List<ContractPeer> startTwo() {
         cluster = new TestCluster(folder);
         return List.of(cluster.start("a"), cluster.start("b"));
+    }
+
+    @Override
+    protected PinState pinsOf(ContractPeer peer) {
+        return ((TestPeer) peer).pins();
     }
 }

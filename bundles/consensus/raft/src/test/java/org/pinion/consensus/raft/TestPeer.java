@@ -48,6 +48,7 @@ import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
@@ -214,7 +215,11 @@ final class TestPeer implements ContractPeer, AutoCloseable {
     }
 
     @Override
-    public RaftConsensus consensus() {
+    public ClusterRecords records() {
+        return consensus;
+    }
+
+    RaftConsensus consensus() {
         return consensus;
     }
 
@@ -257,8 +262,7 @@ final class TestPeer implements ContractPeer, AutoCloseable {
                 () -> "");
     }
 
-    @Override
-    public PinState pins() {
+    PinState pins() {
         return pins;
     }
 

@@ -14,19 +14,15 @@
 package org.pinion.itests.testkit.contract;
 
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.records.ClusterRecords;
 
 /** A running member, for the contracts that need two. */
 public interface ContractPeer {
     /** Its ID. */
     PeerId id();
 
-    /** The component under test, which also implements the contracts of records, membership and trust. */
-    Consensus consensus();
-
-    /** Its pin set. */
-    PinState pins();
+    /** The component under test, which also implements the other contracts that a test uses. */
+    ClusterRecords records();
 
     /** Makes its datastore refuse, or accept again, every batch that may not use the reserve. */
     void setFull(boolean full);

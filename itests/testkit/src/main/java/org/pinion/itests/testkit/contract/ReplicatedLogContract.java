@@ -39,13 +39,13 @@ import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustSource;
-import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
 import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.records.RecordReader;
+import org.pinion.spi.state.PinState;
 
 /** What a consensus with one ordered log does beyond that, as Raft and its stand-in in the simulator do. */
 public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
@@ -54,10 +54,17 @@ public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
     /** For an implementation's test. */
     protected ReplicatedLogContract() {}
 
+    /** The pin set of a member. */
+    protected abstract PinState pinsOf(ContractPeer peer);
+
+    private static Consensus consensusOf(ContractPeer peer) {
+        return (Consensus) peer.records();
+    }
+
     @Test
     void everybodyIsTrustedWhateverIsRequested() {
         Pair pair = start();
-        TrustSource trust = (TrustSource) pair.first().consensus();
+        TrustSource trust = (TrustSource) pair.first().records();
 
         trust.distrust(pair.second().id());
 
@@ -67,14 +74,14 @@ public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
     @Test
     void theMembersAgreeOnThemselvesAndTheLastOneCannotBeRemoved() {
         Pair pair = start();
-        Consensus first = pair.first().consensus();
+        Consensus first = consensusOf(pair.first());
         assertThat(first.peers())
                 .containsExactlyInAnyOrder(pair.first().id(), pair.second().id())
                 .isSorted()
-                .isEqualTo(pair.second().consensus().peers());
+                .isEqualTo(consensusOf(pair.second()).peers());
         assertThat(first.leader())
                 .isPresent()
-                .isEqualTo(pair.second().consensus().leader());
+                .isEqualTo(consensusOf(pair.second()).leader());
 
         await(((Membership) first).removePeer(pair.second().id()));
 
@@ -107,11 +114,11 @@ public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
     private static PinWrite pinWrite(ContractPeer peer, String name) {
         Pin pin =
                 Pin.of(CID, PinOptions.builder().name(name).replication(-1, -1).build());
-        return new PinWrite(((ConditionalConsensus) peer.consensus()).read(CID), pin, PinWrite.Intent.OPERATOR);
+        return new PinWrite(((ConditionalConsensus) peer.records()).read(CID), pin, PinWrite.Intent.OPERATOR);
     }
 
     private static CompletionStage<Outcome> commitWithPin(ContractPeer peer, PinWrite pin, RecordCommit.Write write) {
-        RecordCommits commits = (RecordCommits) peer.consensus();
+        RecordCommits commits = (RecordCommits) peer.records();
         awaitUntil("commits can carry pins", commits::carriesPins);
         return commits.commit(new RecordCommit(List.of(write), Durability.LOCAL, List.of(), List.of(pin)));
     }
@@ -126,8 +133,8 @@ public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
         assertThat(await(commitWithPin(pair.first(), stale, put("stale", "")))).isEqualTo(Outcome.REJECTED);
 
         for (ContractPeer peer : List.of(pair.first(), pair.second())) {
-            assertThat(peer.pins().get(CID).map(pin -> pin.options().name())).contains("first");
-            assertThat(keys(RecordReader.of((ClusterRecords) peer.consensus()))).containsExactly("first");
+            assertThat(pinsOf(peer).get(CID).map(pin -> pin.options().name())).contains("first");
+            assertThat(keys(RecordReader.of(peer.records()))).containsExactly("first");
         }
     }
 
@@ -139,7 +146,7 @@ public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
             PinWrite carried = pinWrite(pair.first(), "carried" + round);
             CompletionStage<Outcome> commit = commitWithPin(pair.first(), carried, put("owner" + round, ""));
             CompletionStage<Boolean> write =
-                    ((ConditionalConsensus) pair.first().consensus()).write(alone);
+                    ((ConditionalConsensus) pair.first().records()).write(alone);
 
             assertThat(await(write)).isEqualTo(await(commit) == Outcome.REJECTED);
         }
@@ -157,11 +164,11 @@ public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
         awaitUntil("it knows that it is behind", () -> pair.b().commits().isBehind());
 
         assertThat(pair.b().localKeys()).containsExactly("old");
-        assertThat(pair.second().pins().size()).isZero();
+        assertThat(pinsOf(pair.second()).size()).isZero();
         pair.second().setFull(false);
         awaitUntil(
                 "the commit",
-                () -> pair.b().localKeys().isEmpty() && pair.second().pins().contains(CID));
+                () -> pair.b().localKeys().isEmpty() && pinsOf(pair.second()).contains(CID));
     }
 
     @Test
@@ -173,7 +180,7 @@ public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
 
         List<CompletionStage<?>> writes = List.of(
                 pair.b().records().delete(TABLE, "old"),
-                pair.second().consensus().logPin(pinWrite(pair.second(), "pin").pin()));
+                consensusOf(pair.second()).logPin(pinWrite(pair.second(), "pin").pin()));
 
         assertThat(writes.stream().map(Stages::failureOf)).containsOnly(Optional.of(ErrorCode.UNAVAILABLE));
         assertThat(pair.a().localKeys()).as("they were committed").containsExactly("does not fit");

@@ -46,11 +46,11 @@ public abstract class ReplicatedRecordsContract {
     /** Two members that can write. */
     record Pair(ContractPeer first, ContractPeer second) {
         ContractRecords a() {
-            return new ContractRecords((ClusterRecords) first.consensus());
+            return new ContractRecords(first.records());
         }
 
         ContractRecords b() {
-            return new ContractRecords((ClusterRecords) second.consensus());
+            return new ContractRecords(second.records());
         }
     }
 

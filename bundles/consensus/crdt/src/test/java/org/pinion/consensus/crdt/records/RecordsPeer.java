@@ -92,7 +92,7 @@ final class RecordsPeer implements TrustPolicy, NamedCluster, AutoCloseable {
         Await.until(what, Duration.ofSeconds(20), () -> condition.getAsBoolean() ? "" : "not yet", () -> "");
     }
 
-    private static ClusterSettings settings(boolean follower) {
+    static ClusterSettings settings(boolean follower) {
         Duration second = Duration.ofSeconds(1);
         return new ClusterSettings(
                 "test",

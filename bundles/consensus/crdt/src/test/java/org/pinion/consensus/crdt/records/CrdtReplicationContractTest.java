@@ -1,0 +1,36 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.consensus.crdt.records;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.contract.ContractPeer;
+import org.pinion.itests.testkit.contract.ReplicatedRecordsContract;
+
+@Tag("slow")
+class CrdtReplicationContractTest extends ReplicatedRecordsContract {
+    @TempDir
+    Path folder;
+
+    @AutoClose
+    private final ContractMembers members = new ContractMembers();
+
+    @Override
+    protected List<ContractPeer> startTwo() {
+        return List.of(members.start(folder.resolve("a")), members.start(folder.resolve("b")));
+    }
+}
