@@ -49,6 +49,9 @@ import org.pinion.toolkit.job.Next;
  * @spec bundles/buckets/README.md "The sweep"
  */
 final class BucketSweep {
+    /** The local row with its place in the logs. */
+    static final String PLACE = "buckets/place";
+
     /** Most writes are complete after this time, and leave no chore. */
     private static final Duration DEBOUNCE = Duration.ofSeconds(5);
 
@@ -78,7 +81,7 @@ final class BucketSweep {
         clock = commits.executors().clock();
         chores = new Chores(commits, parts);
         agenda = new Agenda(parts);
-        logs = new ChangeLogs(parts, "buckets/place");
+        logs = new ChangeLogs(parts, PLACE);
         pins = parts.of(PinOwners.class);
         job = Job.define("buckets.sweep", JobScope.ONE_PEER_PER_KEY, parts, commits.executors())
                 .needs(tables.keys().storage(), pins, parts.of(Datastore.class), parts.of(PinChanges.class))

@@ -38,7 +38,8 @@ import org.pinion.spi.part.Parts;
 
 /** Makes versions the owners of their pins. Equal objects of one bucket count as one owner, so that the pin stays small. Thread-safe; blocks. */
 final class ObjectOwners implements OwnerSource {
-    private static final String KIND = "object";
+    static final String KIND = "object";
+
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int CLAIM_ATTEMPTS = 3;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.FakeTime;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The guarantees under CRDT, checked against the stored bytes. The cases take turns on five peers, and the last ones shrink the cluster. */

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.FakeTime;
 import org.pinion.itests.testkit.Links;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;

@@ -27,7 +27,8 @@ import org.pinion.ipld.multiformats.Multihash;
 
 /** Small UnixFS files that are derived from their numbers. Each has two blocks: a root, and a raw leaf of random bytes. */
 final class NumberedFiles {
-    private static final int LEAF_BYTES = 64;
+    static final int LEAF_BYTES = 64;
+
     private static final byte[] FILE =
             UnixFsNode.file(LEAF_BYTES, List.of((long) LEAF_BYTES)).encode();
 

@@ -49,6 +49,7 @@ final class PinPreload {
     private final ProtobufPinCodec codec = new ProtobufPinCodec();
     private final PeerId self;
     private final Blockstore blocks;
+    private final Parts parts;
     private final Replica replica;
     private final PinStore node;
     private final TrackerPreload tracker;
@@ -71,10 +72,15 @@ final class PinPreload {
         services.put(PinChanges.class, state);
         replica = new Replica(new ReplicaStorage(blocks.datastore(), state, state, codec));
         node = new PinStore(blocks.datastore());
-        Parts parts = new Parts(services.context());
+        parts = new Parts(services.context());
         ManualExecutors executors = new ManualExecutors();
         tracker = new TrackerPreload(parts, executors, self);
         sizes = new SizePreload(parts, executors);
+    }
+
+    /** The store and its pin set. */
+    Parts parts() {
+        return parts;
     }
 
     void write(List<FilePin> batch) {

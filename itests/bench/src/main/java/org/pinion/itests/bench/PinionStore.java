@@ -61,6 +61,24 @@ final class PinionStore implements S3Store {
                 .forEach(pair -> variables.put(pair[0], pair[1]));
     }
 
+    List<TestPeer> peers() {
+        return cluster.peers();
+    }
+
+    TestPeer peer(int index) {
+        return cluster.peer(index);
+    }
+
+    void stop() {
+        peers().forEach(TestPeer::stop);
+    }
+
+    /** Starts the stopped peers again, and waits until they can take writes. */
+    void restart() {
+        cluster.start();
+        peers().forEach(peer -> cluster.awaitFreeSpace(peer, bytes -> bytes > 0));
+    }
+
     private String variable(String name) {
         return Objects.requireNonNull(variables.get(name), name);
     }

@@ -52,6 +52,10 @@ final class S3Load implements AutoCloseable {
     }
 
     S3Load(S3Store store, String bucket) {
+        this(store, bucket, true);
+    }
+
+    S3Load(S3Store store, String bucket, boolean createsBucket) {
         this.bucket = bucket;
         StaticCredentialsProvider key = StaticCredentialsProvider.create(
                 AwsBasicCredentials.create(store.key().getKey(), store.key().getValue()));
@@ -69,7 +73,13 @@ final class S3Load implements AutoCloseable {
                 .credentialsProvider(key)
                 .serviceConfiguration(paths)
                 .build();
-        client.createBucket(create -> create.bucket(bucket));
+        if (createsBucket) {
+            client.createBucket(create -> create.bucket(bucket));
+        }
+    }
+
+    void delete(String key) {
+        client.deleteObject(delete -> delete.bucket(bucket).key(key));
     }
 
     URL putUrl(String key) {

@@ -18,7 +18,8 @@ import java.util.List;
 
 /** {@code ./pinion bench scale [PART...]}: whether work grows with the size or the uptime of a cluster. See {@link ScaleOptions}. */
 final class ScaleBench {
-    private static final List<String> PARTS = List.of("growth", "large", "catalogue", "moves", "soak");
+    private static final List<String> PARTS =
+            List.of("growth", "large", "catalogue", "moves", "history", "objects", "soak");
 
     private ScaleBench() {}
 
@@ -34,6 +35,8 @@ final class ScaleBench {
                 case "large" -> new LargePeerBench(kept, table).runWithPins();
                 case "catalogue" -> new LargePeerBench(kept, table).runWithCatalogue();
                 case "moves" -> new MoveCostBench(temporary.resolve("moves"), table).run();
+                case "history" -> new HistoryBench(temporary.resolve("history"), table).run();
+                case "objects" -> new ObjectsBench(temporary.resolve("objects"), table).run();
                 default -> new SoakBench(temporary.resolve("soak"), table).run();
             }
             table.print(System.out);

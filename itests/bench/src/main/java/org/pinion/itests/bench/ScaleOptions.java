@@ -55,6 +55,29 @@ final class ScaleOptions {
     /** The pins that each round of the part {@code moves} adds and moves. */
     static final int MOVED_PINS = Integer.getInteger("scale.moves.pins", 10_000);
 
+    /** The overwrites and deletions of the part {@code history}. */
+    static final int HISTORY_CHANGES = Integer.getInteger("scale.history.changes", 200_000);
+
+    /** So many of them go through the S3 API. The others are only records, which are written into the store of one peer. */
+    static final int HISTORY_ONLINE = Integer.getInteger("scale.history.online", 10_000);
+
+    static final int HISTORY_KEYS = Integer.getInteger("scale.history.keys", 1000);
+
+    /** The time between the deletion of the last end and the count. */
+    static final Duration HISTORY_SETTLING =
+            Duration.ofSeconds(Integer.getInteger("scale.history.settle.seconds", 150));
+
+    /** The sizes of the bucket in the part {@code objects}, each above 1,000. */
+    static final List<Integer> OBJECTS = Stream.of(
+                    System.getProperty("scale.objects", "100000,1000000").split(",", -1))
+            .map(Integer::valueOf)
+            .toList();
+
+    static final int OBJECT_PUTS = Integer.getInteger("scale.objects.puts", 1000);
+
+    /** It stands in for an hour. The sweep looks at its logs and its agenda every minute, and has no other timer. */
+    static final Duration OBJECT_IDLING = Duration.ofSeconds(Integer.getInteger("scale.objects.idle.seconds", 120));
+
     static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("scale.soak.minutes", 60));
 
     /** The steps of {@link MixedLoad} in a second. */

@@ -37,8 +37,13 @@ public final class TrackerPreload {
         rows.countMore();
         feed = new PinFeed(parts, executors, "pintracker/position");
         while (feed.isRebuilding()) {
-            feed.commit(feed.poll(1), new WriteBatch().put(Space.TRACKER, new byte[] {'a'}, assignment.encode()));
+            feed.commit(feed.poll(1), assignment(self));
         }
+    }
+
+    /** The write that says whose rows a store has. */
+    public static WriteBatch assignment(PeerId self) {
+        return new WriteBatch().put(Space.TRACKER, new byte[] {'a'}, new PinAssignment(self).encode());
     }
 
     /** Records that of the pins since the last call, these are pinned here, and the others are allocated elsewhere. */

@@ -11,21 +11,20 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.itests.acceptance;
+package org.pinion.itests.testkit;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.pinion.itests.testkit.TestPeer;
 
 /** Gives a peer a wrong wall clock with libfaketime. */
-final class FakeTime {
+public final class FakeTime {
     private FakeTime() {}
 
     /** Of Debian's package libfaketime; FAKETIME_LIBRARY names it where it is only unpacked. */
-    static Optional<Path> library() throws IOException {
+    public static Optional<Path> library() throws IOException {
         String named = System.getenv("FAKETIME_LIBRARY");
         if (named != null) {
             return Optional.of(Path.of(named));
@@ -42,7 +41,7 @@ final class FakeTime {
     }
 
     /** Shifts the wall clock of a peer from its next start on; its monotonic clock stays as it is. */
-    static TestPeer shiftClock(TestPeer peer, Path library, String offset) {
+    public static TestPeer shiftClock(TestPeer peer, Path library, String offset) {
         return peer.with("LD_PRELOAD", library.toString())
                 .with("FAKETIME", offset)
                 .with("FAKETIME_DONT_FAKE_MONOTONIC", "1")
