@@ -23,10 +23,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommits;
+import org.pinion.toolkit.job.ChangeLogs;
 
 /** The index and the review resume in the change logs instead of reading all requests. */
 class RequestRestartTest extends RequestsFixture {
@@ -42,6 +46,24 @@ class RequestRestartTest extends RequestsFixture {
 
         assertThat(rowsOfARestartWith(150)).isLessThanOrEqualTo(few + 20);
         assertThat(b.usage("alice").pins()).isEqualTo(150);
+    }
+
+    /** The log is a ring, and a start that has fallen out of it reads all requests. */
+    @Test
+    void thePlaceOfTheIndexKeepsUpWithTheChangesOfOtherTables() {
+        now(a.as(ALICE).pin(pin(1)));
+        ChangeLogs logs = new ChangeLogs(b.machine().process().parts, "requests/lindex");
+        List<RecordCommit.Write> others = IntStream.range(0, 600)
+                .mapToObj(number -> new RecordCommit.Write("others", "key" + number, new byte[1]))
+                .toList();
+        for (int round = 0; round < 4; round++) {
+            cluster.run(RequestReviewJob.INTERVAL.plusSeconds(5));
+            SimulatedCluster.await(b.machine()
+                    .get(RecordCommits.class)
+                    .commit(new RecordCommit(others, RecordCommit.Durability.LOCAL)));
+        }
+
+        assertThat(logs.end().records() - logs.saved().records()).isLessThan(3L * others.size());
     }
 
     private long rowsOfARestartWith(int requests) {

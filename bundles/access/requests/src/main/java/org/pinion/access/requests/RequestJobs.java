@@ -131,10 +131,12 @@ final class RequestJobs implements StatusListener {
             }
         }
         indexer.applyAndCheckpoint();
-        if (indexer.hasRequests()) {
-            sizes.wake();
+        if (!indexer.hasRequests()) {
+            return Next.IDLE;
         }
-        return Next.IDLE;
+        sizes.wake();
+        // The changes of other tables would otherwise push the stored place out of the log.
+        return services.rows().isEmpty() ? Next.IDLE : Next.after(RequestReviewJob.INTERVAL);
     }
 
     private Next checkDue(JobRun run) {
