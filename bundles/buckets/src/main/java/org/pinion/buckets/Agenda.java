@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
@@ -47,6 +48,15 @@ final class Agenda {
         }
     }
 
+    /** An entry cannot be read, so the chores have to be found again. */
+    static final class DamagedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        DamagedException(RuntimeException cause) {
+            super("the sweep's local rows are damaged, and are made again: " + cause.getMessage(), cause);
+        }
+    }
+
     Agenda(Parts parts) {
         store = parts.of(Datastore.class);
     }
@@ -63,10 +73,14 @@ final class Agenda {
 
     /** The first entries that are due at a time. */
     List<Entry> due(Instant now, int limit) {
-        return store.get()
-                .scan(Space.META, rowKey(Instant.EPOCH, ""), rowKey(now.plusSeconds(1), ""))
-                .map(Agenda::decode)
-                .take(limit);
+        try {
+            return store.get()
+                    .scan(Space.META, rowKey(Instant.EPOCH, ""), rowKey(now.plusSeconds(1), ""))
+                    .map(Agenda::decode)
+                    .take(limit);
+        } catch (CorruptDataException | IllegalArgumentException e) {
+            throw new DamagedException(e);
+        }
     }
 
     private static Entry decode(Datastore.Row row) {

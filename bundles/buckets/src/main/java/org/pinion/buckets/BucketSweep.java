@@ -112,6 +112,17 @@ final class BucketSweep {
             return Next.after(DEBOUNCE);
         }
         agenda.discard();
+        try {
+            return followAndWork(run);
+        } catch (Agenda.DamagedException e) {
+            run.partlyFailed(e);
+            agenda.discard();
+            planScans();
+            return Next.after(INTERVAL);
+        }
+    }
+
+    private Next followAndWork(JobRun run) {
         boolean hasMoreChanges = follow(run);
         work(run, agenda.due(clock.instant(), PAGE));
         agenda.flush();

@@ -185,6 +185,23 @@ class BucketSweepTest {
     }
 
     @Test
+    void anUnreadableChoreDoesNotStopTheOthers() {
+        buckets.put(0, "a", 1);
+        buckets.open(0).remove(List.of("a"));
+        cluster.settle();
+        cluster.peers.forEach(peer -> peer.disk.write(
+                new WriteBatch()
+                        .put(Space.META, BucketCluster.ascii("buckets/due/0000000000000001OTHER:x"), new byte[1]),
+                Datastore.Durability.SYNC));
+
+        buckets.setClocksAhead(Duration.ofDays(31));
+        cluster.run(Duration.ofMinutes(10));
+
+        assertThat(buckets.tables(0).ends().isEmpty()).isTrue();
+        assertNoChores();
+    }
+
+    @Test
     void aPeerThatIsBehindEndsNothingUntilItHasCaughtUp() {
         buckets.put(0, "a", 1);
         buckets.open(0).remove(List.of("a"));
