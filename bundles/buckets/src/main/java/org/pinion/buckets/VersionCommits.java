@@ -14,10 +14,13 @@
 package org.pinion.buckets;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
@@ -87,7 +90,7 @@ record VersionCommits(BucketTables tables, Executors executors) {
             return;
         }
         if (!tables.checksConditions()) {
-            List<ObjectVersion> versions = versions(reader, slots);
+            List<ObjectVersion> versions = withOutdated(versions(reader, slots), slots);
             if (versions.isEmpty()) {
                 confirmAbsence(slots.get(0));
             }
@@ -107,6 +110,17 @@ record VersionCommits(BucketTables tables, Executors executors) {
 
     private static List<ObjectVersion> versions(BucketReader reader, List<String> slots) {
         return slots.stream().flatMap(slot -> reader.versions(slot).stream()).toList();
+    }
+
+    /** A peer that is behind also ends the versions that only it still has, because the commit that has replaced them may never arrive. */
+    private List<ObjectVersion> withOutdated(List<ObjectVersion> shown, List<String> slots) {
+        if (!tables.commits().isBehind()) {
+            return shown;
+        }
+        Map<String, ObjectVersion> all = new TreeMap<>(Utf8Order.INSTANCE);
+        Stream.concat(shown.stream(), versions(tables.local(), slots).stream())
+                .forEach(version -> all.put(version.rowKey(), version));
+        return List.copyOf(all.values());
     }
 
     /**

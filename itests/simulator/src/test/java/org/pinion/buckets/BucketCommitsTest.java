@@ -130,6 +130,25 @@ class BucketCommitsTest {
     }
 
     @Test
+    void aDeletionAfterAFailedOverwriteStandsAtAFullPeerThatLosesTheOther() {
+        buckets = new BucketCluster(new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1), 2);
+        SimulatedCluster cluster = buckets.cluster;
+        buckets.put(0, "a", 1);
+        cluster.settle();
+        cluster.peer(1).diskFull = true;
+        assertThatThrownBy(() -> buckets.open(0).put("a", BucketCluster.empty(), Precondition.NONE))
+                .hasMessageContaining("majority");
+
+        buckets.open(1).remove(List.of("a"));
+        cluster.peer(0).kill();
+        cluster.settle();
+        cluster.peer(1).diskFull = false;
+        cluster.peer(1).operator().forceRemoval(cluster.peer(0).id.toString());
+
+        assertThat(buckets.open(1).find("a")).isEmpty();
+    }
+
+    @Test
     void aWriteThatOnlyAnAbsentPeerHasLosesNeitherVersion() {
         start(SimulatedCluster.Mode.CRDT);
         SimulatedCluster cluster = buckets.cluster;
