@@ -38,10 +38,12 @@ record StoreCensus(Map<String, Size> groups) {
     static final String RECORDS = "META records/";
     static final String RECORD_LOG = "META consensus/crdt/records/";
 
-    /** These overwrite or drop their oldest rows at a fixed size, which an empty peer has not reached. */
-    private static final List<String> RINGS = List.of("META consensus/journal/", "META state/changes/");
+    private static final String PIN_CHANGES = "INDEX changed pins";
 
-    private static final Pattern GROUP = Pattern.compile("consensus/crdt/[a-z]+/|(consensus/|state/)?[a-z-]+/");
+    /** These overwrite or drop their oldest rows at a fixed size, which an empty peer has not reached. */
+    private static final List<String> RINGS = List.of("META consensus/journal/", PIN_CHANGES);
+
+    private static final Pattern GROUP = Pattern.compile("consensus/crdt/[a-z]+/|(consensus/)?[a-z-]+/");
     private static final int LONGEST_GROUP = 40;
 
     /** A number of rows, and their bytes. */
@@ -59,7 +61,7 @@ record StoreCensus(Map<String, Size> groups) {
             for (Space space : Space.values()) {
                 store.scan(space, new byte[0], null)
                         .forEach(row -> groups.merge(
-                                space == Space.META ? "META " + groupOf(row.key()) : space.name(),
+                                groupOf(space, row.key()),
                                 new Size(1, row.key().length + row.value().length),
                                 Size::plus));
             }
@@ -67,10 +69,13 @@ record StoreCensus(Map<String, Size> groups) {
         return new StoreCensus(groups);
     }
 
-    private static String groupOf(byte[] key) {
+    private static String groupOf(Space space, byte[] key) {
+        if (space != Space.META) {
+            return space == Space.INDEX && key[0] == 'l' ? PIN_CHANGES : space.name();
+        }
         Matcher group =
                 GROUP.matcher(new String(key, 0, Math.min(key.length, LONGEST_GROUP), StandardCharsets.ISO_8859_1));
-        return group.lookingAt() ? group.group() : "other";
+        return "META " + (group.lookingAt() ? group.group() : "other");
     }
 
     Size of(String group) {
