@@ -15,15 +15,18 @@ package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -76,7 +79,7 @@ class RemovedPeerTest {
         TestPeer c = withTheSecret("c").start("--bootstrap", a.clusterAddress());
         content.awaitOn(List.of(c));
         await(a, "/records/tables/members", c.id());
-        assertThat(a.ctl("peers", "rm", c.id()).err()).contains("Start 1 of b");
+        assertThat(a.ctl("peers", "rm", c.id()).out()).contains("Start b,");
         assertThat(a.ctl("peers", "rm", "--force", c.id()).expectSuccess()).contains("until b can hear of it");
         a.kill();
         c.kill();
@@ -102,6 +105,8 @@ class RemovedPeerTest {
         TestPeer a = withTheSecret("a").start();
         TestPeer b = withTheSecret("b").start("--bootstrap", a.clusterAddress());
         TestPeer c = withTheSecret("c").start("--bootstrap", a.clusterAddress());
+        // Without a fourth member B and C would be a majority, which executes unpins.
+        TestPeer d = withTheSecret("d").start("--bootstrap", a.clusterAddress());
         NodeContent content = NodeContent.add(a, "on every peer");
         content.awaitOn(peers);
         for (TestPeer peer : peers) {
@@ -109,6 +114,7 @@ class RemovedPeerTest {
         }
         b.stop();
         c.stop();
+        d.stop();
         a.ctl("peers", "rm", "--force", c.id()).expectSuccess();
         a.kill();
 
@@ -131,6 +137,58 @@ class RemovedPeerTest {
         }
         content.awaitOn(List.of(a, b));
         kept.assertPinnedAndKept();
+    }
+
+    private String nightly(TestPeer peer, String text, String... options) throws IOException {
+        Path file = Files.writeString(folder.resolve("nightly.txt"), text);
+        Stream<String> command = Stream.of(
+                        Stream.of("add", "--name", "nightly", "--replace"),
+                        Stream.of(options),
+                        Stream.of(file.toString()))
+                .flatMap(words -> words);
+        Program.Result run = peer.ctl(command.toArray(String[]::new));
+        return run.expectSuccess() + run.err();
+    }
+
+    @Test
+    void versionsOutliveTheRemovalOfTheirWriterAndARunAtAPeerThatLacksThem() throws Exception {
+        TestPeer a = withTheSecret("a").start();
+        TestPeer b = withTheSecret("b").start("--bootstrap", a.clusterAddress());
+        TestPeer c = withTheSecret("c").start("--bootstrap", a.clusterAddress());
+        for (TestPeer peer : peers) {
+            peers.forEach(member -> await(peer, "/records/tables/members", member.id()));
+        }
+        a.stop();
+        for (String text : List.of("one", "two", "three")) {
+            assertThat(nightly(c, text, "--keep", "7")).doesNotContain("no majority");
+        }
+        c.kill();
+        b.stop();
+        a.start();
+
+        assertThat(nightly(a, "four")).contains("no majority", "earlier versions stay");
+        a.ctl("peers", "rm", "--force", c.id()).expectSuccess();
+        b.start();
+
+        for (TestPeer member : List.of(a, b)) {
+            Await.until(
+                    member.name() + " has the four versions",
+                    RaftPeers.LIMIT,
+                    () -> {
+                        String status = member.ctl("status", "--local").expectSuccess();
+                        return status.lines()
+                                                .filter(line -> line.contains(": PINNED"))
+                                                .count()
+                                        == 4
+                                ? ""
+                                : status;
+                    },
+                    member::log);
+        }
+        assertThat(nightly(b, "five")).doesNotContain("released");
+        assertThat(b.ctl("versions", "ls", "nightly").expectSuccess().lines())
+                .filteredOn(line -> line.contains("kept"))
+                .hasSize(4);
     }
 
     @Test

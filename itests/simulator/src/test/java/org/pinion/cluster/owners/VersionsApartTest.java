@@ -20,6 +20,7 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.number;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.dag.DagCbor;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -36,6 +38,7 @@ import org.pinion.json.model.names.PublishProgress;
 import org.pinion.names.common.store.VersionEnd;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommits;
 
@@ -224,5 +227,23 @@ class VersionsApartTest {
         isBehind.set(false);
         cluster.run(Duration.ofMinutes(15));
         assertThat(b.operator().list()).isEmpty();
+    }
+
+    @Test
+    void nothingLooksAtANameThatDoesNotChange() {
+        start(2);
+        run(a, 1, 1);
+        List<String> calls = new ArrayList<>();
+        for (SimulatedPeer peer : cluster.peers) {
+            PinOwners real = peer.get(PinOwners.class);
+            peer.override(PinOwners.class, "review", cid -> calls.add("review") && real.review((Cid) cid[0]));
+        }
+        cluster.settle();
+        assertThat(calls).as("the reviews after the service has changed").isNotEmpty();
+        calls.clear();
+
+        cluster.run(Duration.ofMinutes(30));
+
+        assertThat(calls).isEmpty();
     }
 }

@@ -179,17 +179,17 @@ class FollowingTest extends NamesFixture {
         }
         separate(third);
         pointTo("one", 1);
-        first.call("FollowStart", "name=" + name, "keep=5");
-        List<String> contents = List.of("one", "two", "three", "four");
+        first.call("FollowStart", "name=" + name, "keep=6");
+        List<String> contents = List.of("one", "two", "three", "four", "five");
         contents.forEach(content -> change(content, 1 + contents.indexOf(content)));
 
         third.call("FollowStart", "name=" + name);
-        change("five", 5);
+        change("six", 6);
         cluster.partition();
         cluster.run(Duration.ofMinutes(2));
-        assertThat(settledPins()).hasSize(5);
+        assertThat(settledPins()).hasSize(6);
 
-        change("six", 6);
-        assertThat(settledPins()).hasSize(5).doesNotContainKey(cid("one"));
+        change("seven", 7);
+        assertThat(settledPins()).hasSize(6).doesNotContainKey(cid("one"));
     }
 }
