@@ -85,7 +85,7 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     @Override
     CompletionStage<Outcome> log(RecordCommit commit) {
         ConditionalCommit request = ConditionalCommit.of(commit, codec);
-        replica.records.checkSpace(request.entry());
+        replica.records.checkSpace(request.records(), request.writesPin());
         return commitIfUnchanged(request, commit.durability() == RecordCommit.Durability.LOCAL)
                 .thenApply(accepted -> accepted ? Outcome.STORED_AT_MAJORITY : Outcome.REJECTED);
     }

@@ -56,6 +56,11 @@ public record ConditionalCommit(
         return new EntryChanges(pins.stream().map(ConditionalCommand::change).toList(), records);
     }
 
+    /** Whether it adds or replaces a pin, which may not use the reserve of a full disk. */
+    public boolean writesPin() {
+        return pins.stream().anyMatch(pin -> pin.change().value() != null);
+    }
+
     /** Whether the stored records meet all conditions, and none of those covers a record with an unapplied change. */
     public boolean holdsForRecords(Datastore store, Collection<RecordName> unapplied) {
         return conditions.stream()

@@ -22,7 +22,6 @@ import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
-import org.pinion.consensus.raft.log.EntryChanges;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
@@ -114,9 +113,8 @@ public final class RecordStorage {
     }
 
     /** Throws if the disk is too full for a commit of this peer. Once committed, it would block the entries that free space. Thread-safe. */
-    public void checkSpace(EntryChanges entry) {
-        if (entry.pins().stream().anyMatch(pin -> pin.value() != null)
-                || policies().purpose(entry.records()) != Purpose.MAKING_ROOM) {
+    public void checkSpace(List<RecordChange> changes, boolean writesPin) {
+        if (writesPin || policies().purpose(changes) != Purpose.MAKING_ROOM) {
             WriteBatch probe = new WriteBatch(Purpose.RECORDS);
             PinStorage.row(probe, PROBE_ROW, new byte[0]);
             storage.store().write(probe, Durability.LATER);

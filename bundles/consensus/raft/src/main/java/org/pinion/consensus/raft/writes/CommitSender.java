@@ -57,7 +57,7 @@ public record CommitSender(
     public CompletionStage<Outcome> send(RecordCommit commit) {
         ConditionalCommit request = ConditionalCommit.of(commit, storage.codec());
         boolean local = commit.durability() == RecordCommit.Durability.LOCAL;
-        records.checkSpace(request.entry());
+        records.checkSpace(request.records(), request.writesPin());
         if (commit.conditions().isEmpty() && commit.pins().isEmpty()) {
             return group.submit(new RecordCommand(request.records(), local, records.isUrgent(request.records())))
                     .thenApply(done -> Outcome.STORED_AT_MAJORITY);
