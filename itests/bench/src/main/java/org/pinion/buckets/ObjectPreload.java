@@ -41,7 +41,7 @@ import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Write;
 import org.pinion.toolkit.job.ChangeLogs;
 
-/** Makes the commits and pins of one bucket of the operator, for a benchmark's stopped peers. It is in this package to use the real rows. */
+/** Makes the commits and pins of one bucket, for a benchmark's stopped peers. It is in this package to use the real rows. */
 public final class ObjectPreload {
     private static final int MIN_COPIES = 2;
     private static final int MAX_COPIES = 3;
@@ -60,9 +60,9 @@ public final class ObjectPreload {
      */
     public record Written(RecordCommit commit, Pin pin) {}
 
-    /** For the bucket with a name. */
-    public ObjectPreload(String name) {
-        bucket = new BucketRow(new Bucket(name, "", Instant.now(), MIN_COPIES, MAX_COPIES, List.of()), false);
+    /** For a bucket and the user who has it and writes its objects. */
+    public ObjectPreload(String name, String user) {
+        bucket = new BucketRow(new Bucket(name, user, Instant.now(), MIN_COPIES, MAX_COPIES, List.of()), false);
     }
 
     /** The commit that creates the bucket. */
@@ -121,7 +121,7 @@ public final class ObjectPreload {
                 hex.toHexDigits(now.toEpochMilli()).substring(4) + random,
                 bucket.key(),
                 "",
-                new StoredObject(key, content, now, "", ""));
+                new StoredObject(key, content, now, bucket.bucket().user(), ""));
     }
 
     private static List<Write> begin(ObjectVersion version) {

@@ -105,7 +105,7 @@ final class HistoryBench {
 
     /** Writes the records of changes whose pins have been released, and leaves all keys deleted. The other peers get them by replication. */
     private static void preload(TestPeer peer, int changes) throws IOException {
-        ObjectPreload objects = new ObjectPreload(BUCKET);
+        ObjectPreload objects = new ObjectPreload(BUCKET, PinionStore.USER);
         try (OpenDatastore store = PeerStore.openStore(peer)) {
             RecordPreload records = new RecordPreload(store, PeerId.parse(peer.id()));
             List<RecordCommit> batch = new ArrayList<>();

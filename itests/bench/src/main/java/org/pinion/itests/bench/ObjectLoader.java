@@ -91,7 +91,7 @@ final class ObjectLoader {
         List<PeerId> ids = peers.stream().map(peer -> PeerId.parse(peer.id())).toList();
         PinPreload pins = new PinPreload(peers.get(0), blocks);
         RecordPreload records = new RecordPreload(blocks.datastore(), ids.get(0));
-        ObjectPreload objects = new ObjectPreload(BUCKET);
+        ObjectPreload objects = new ObjectPreload(BUCKET, PinionStore.USER);
         records.write(List.of(objects.create()));
         for (int from = 0; from < files.length; from += BATCH) {
             List<PinPreload.FilePin> pinned = new ArrayList<>();

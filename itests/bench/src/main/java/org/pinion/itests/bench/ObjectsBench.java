@@ -58,16 +58,15 @@ final class ObjectsBench {
     private void measure(int objects, Samples samples) throws Exception {
         try (PinionStore store = new PinionStore(folder.resolve(Integer.toString(objects)))) {
             int[] files = ObjectLoader.load(store.peers(), objects);
-            reportBytes(store.peer(1), objects);
             // The first start counts the objects, as after an upgrade.
-            store.start();
+            table.row("first start until " + objects + " objects are counted", "s", Bench.seconds(() -> {
+                store.start();
+                awaitCounts(store, objects);
+            }));
             store.peer(0).ctl("quotas", "set", "*", "--bytes", "1TB").expectSuccess();
-            table.row(
-                    "first start until " + objects + " objects are counted",
-                    "s",
-                    Bench.seconds(() -> awaitCounts(store, objects)));
             ProcessUse.awaitIdleChildren(LIMIT);
             store.stop();
+            reportBytes(store.peer(1), objects);
             measureStartAndIdling(store, samples);
             try (S3Load load = new S3Load(store, ObjectLoader.BUCKET, false)) {
                 readBack(load, files);

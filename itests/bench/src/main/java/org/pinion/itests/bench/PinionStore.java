@@ -27,6 +27,9 @@ import org.pinion.itests.testkit.TestPeer;
 
 /** Three peers of 768 MiB in a private cluster, with the feature {@code pinion-s3}. */
 final class PinionStore implements S3Store {
+    /** The user of the initial token, and so of the access key. */
+    static final String USER = "admin";
+
     private final TestCluster cluster;
     private final Map<String, String> variables = new HashMap<>();
 
