@@ -114,10 +114,11 @@ final class TombstoneCollector {
         } else {
             obstacle = null;
         }
-        run.progress(obstacle == null ? "" : "waiting for " + obstacle);
+        // The problem's patience begins when it is first looked at.
         problems();
         isScheduled.set(false);
         boolean hasMore = open != null && open.storage().history().hasGarbage();
+        run.progress(obstacle != null ? "waiting for " + obstacle : hasMore ? "" : "no tombstones left");
         return hasMore && isScheduled.compareAndSet(false, true) ? Next.after(INTERVAL) : Next.IDLE;
     }
 

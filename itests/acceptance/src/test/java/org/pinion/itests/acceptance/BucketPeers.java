@@ -1,0 +1,203 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.itests.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.SharedClusters;
+import org.pinion.itests.testkit.TeamPeer;
+import org.pinion.itests.testkit.TestCluster;
+import org.pinion.itests.testkit.TestPeer;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** A private cluster that serves one bucket over S3 at every peer, with a client that repeats no request. */
+final class BucketPeers implements AutoCloseable {
+    static final String BUCKET = "photos";
+
+    final TestCluster cluster;
+    final Key key;
+
+    private final Map<List<Object>, S3Client> clients = new ConcurrentHashMap<>();
+
+    /** An access key. */
+    record Key(String id, String secret) {}
+
+    /** {@code settings} changes the service.json of each peer, and gets its number. */
+    BucketPeers(int count, String consensus, Path distribution, Path folder, BiConsumer<ObjectNode, Integer> settings) {
+        List<TestPeer> peers = IntStream.range(0, count)
+                .mapToObj(i -> new TestPeer("peer" + i, folder.resolve("peer" + i))
+                        .of(distribution)
+                        .with("CLUSTER_USERS_INITIALTOKEN", SharedClusters.ADMIN_TOKEN)
+                        .with("CLUSTER_TOKEN", SharedClusters.ADMIN_TOKEN)
+                        .init(TestCluster.SECRET, json -> {
+                            json.withObject("/cluster").put("private", true);
+                            json.withObject("/maintenance/trash").put("retention", "0s");
+                            json.withObject("/api/gateway")
+                                    .put("http_listen_multiaddress", TeamPeer.address(TestPeer.freePort()));
+                            if (consensus.equals("raft")) {
+                                RaftPeers.underRaft(json);
+                            }
+                            settings.accept(json, i);
+                        }))
+                .toList();
+        if (consensus.equals("raft")) {
+            RaftPeers.setInitialPeerset(peers);
+        }
+        cluster = TestCluster.of(peers);
+        try {
+            key = serveBucket();
+        } catch (RuntimeException | AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Key serveBucket() {
+        cluster.start();
+        for (TestPeer peer : cluster.peers()) {
+            peer.service("shell", "-c", "feature:install pinion-s3").expectSuccess();
+            await("the commands of S3", () -> peer.ctl("access-keys", "ls").err());
+            peer.reconfigure(json ->
+                    json.withObject("/api/s3").put("http_listen_multiaddress", TeamPeer.address(TestPeer.freePort())));
+        }
+        await("a user", () -> peer(0).ctl("users", "add", "ada").err());
+        Key created = createKey(0);
+        retry("the bucket", () -> client(0, created).createBucket(create -> create.bucket(BUCKET)));
+        return created;
+    }
+
+    TestPeer peer(int index) {
+        return cluster.peer(index);
+    }
+
+    Key createKey(int peer) {
+        Map<String, String> printed = peer(peer)
+                .ctl("access-keys", "create", "--user", "ada")
+                .expectSuccess()
+                .lines()
+                .filter(line -> line.startsWith("AWS_"))
+                .map(line -> line.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        return new Key(printed.get("AWS_ACCESS_KEY_ID"), printed.get("AWS_SECRET_ACCESS_KEY"));
+    }
+
+    S3Client client(int peer, Key used) {
+        return clients.computeIfAbsent(
+                List.of(peer, used),
+                none -> S3Client.builder()
+                        .endpointOverride(
+                                URI.create("http://127.0.0.1:" + peer(peer).port("s3")))
+                        .region(Region.US_EAST_1)
+                        .forcePathStyle(true)
+                        .overrideConfiguration(
+                                overrides -> overrides.retryStrategy(strategy -> strategy.maxAttempts(1)))
+                        .credentialsProvider(
+                                StaticCredentialsProvider.create(AwsBasicCredentials.create(used.id, used.secret)))
+                        .build());
+    }
+
+    void put(int peer, String name, String content) {
+        client(peer, key).putObject(put -> put.bucket(BUCKET).key(name), RequestBody.fromString(content));
+    }
+
+    void delete(int peer, String name) {
+        client(peer, key).deleteObject(delete -> delete.bucket(BUCKET).key(name));
+    }
+
+    String get(int peer, String name) {
+        return client(peer, key)
+                .getObjectAsBytes(get -> get.bucket(BUCKET).key(name))
+                .asUtf8String();
+    }
+
+    /** The status of a GET with some key. */
+    int status(int peer, Key used, String name) {
+        try {
+            return client(peer, used)
+                    .getObjectAsBytes(get -> get.bucket(BUCKET).key(name))
+                    .response()
+                    .sdkHttpResponse()
+                    .statusCode();
+        } catch (S3Exception refused) {
+            return refused.statusCode();
+        }
+    }
+
+    /** All objects with their bytes, as one peer serves them. */
+    Map<String, String> objects(int peer) {
+        return client(peer, key).listObjectsV2Paginator(list -> list.bucket(BUCKET)).contents().stream()
+                .map(S3Object::key)
+                .collect(Collectors.toMap(name -> name, name -> get(peer, name)));
+    }
+
+    /** Collects the garbage on all running peers, and then reads every object at each. The first response that a peer gives has to be right. */
+    void assertObjectsAfterGc(Map<String, String> expected) {
+        List<Integer> running = IntStream.range(0, cluster.peers().size())
+                .filter(peer -> peer(peer).isRunning())
+                .boxed()
+                .toList();
+        for (int peer : running) {
+            await("a gc", () -> peer(peer).ctl("ipfs", "gc", "--local").exitCode() == 0 ? "" : "it has failed");
+        }
+        for (int peer : running) {
+            AtomicReference<Map<String, String>> found = new AtomicReference<>();
+            retry("reading at peer" + peer, () -> found.set(objects(peer)));
+            assertThat(found.get()).as("the objects at peer%d", peer).isEqualTo(expected);
+        }
+    }
+
+    /** Repeats a request while a client would: if there is no connection, or the status is 503. */
+    void retry(String what, Runnable request) {
+        await(what, () -> {
+            try {
+                request.run();
+                return "";
+            } catch (S3Exception e) {
+                assertThat(e.statusCode()).as("%s: %s", what, e.getMessage()).isEqualTo(503);
+                return e.getMessage();
+            } catch (SdkClientException e) {
+                return e.getMessage();
+            }
+        });
+    }
+
+    void await(String what, Await.Condition condition) {
+        Await.until(what, Duration.ofMinutes(3), condition, cluster::logs);
+    }
+
+    @Override
+    public void close() {
+        clients.values().forEach(S3Client::close);
+        cluster.close();
+    }
+}
