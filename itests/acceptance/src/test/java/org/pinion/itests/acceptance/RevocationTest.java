@@ -239,8 +239,17 @@ class RevocationTest {
 
         @Test
         @Order(3)
-        void anOldBackupThatIsImportedOfflineUndoesNoRevocation() {
+        void anOldBackupThatIsImportedOfflineUndoesNoRevocation() throws Exception {
             peers.all().forEach(TestPeer::stop);
+            if (!raft) {
+                healthy.start();
+                assertThat(admin.send(healthy, "GET", "/whoami").body())
+                        .contains("cannot tell yet", "peers-rm --force");
+                healthy.service("shell", "-c", "cluster:peers-rm --force " + full.id())
+                        .expectSuccess();
+                admin.awaitAnswer(healthy, "token admin", LIMIT);
+                healthy.stop();
+            }
             if (raft) {
                 healthy.changeConfiguration(json -> json.putObject("consensus").putObject("raft"));
             }

@@ -273,7 +273,7 @@ class S3ApiTest {
                 cluster::logs);
         assertThat(ctl("buckets", "show", "large")).contains(cid);
         ctl("buckets", "set", "--min-copies", "1", "--max-copies", "3", "large");
-        assertThat(ctl("buckets", "ls")).containsPattern("large\\s+ada\\s+1\\s+3");
+        assertThat(ctl("buckets", "ls")).containsPattern("large\\s+ada\\s+1\\s+5.5 MB\\s+1\\s+3");
         assertThat(ctl("pin", "ls")).doesNotContain(cid);
         assertThat(ctl("pin", "ls", "--objects")).contains(cid);
         assertThat(ctl("trash", "ls")).doesNotContain("bucket large");
