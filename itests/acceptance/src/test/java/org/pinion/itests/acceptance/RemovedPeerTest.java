@@ -80,7 +80,9 @@ class RemovedPeerTest {
         content.awaitOn(List.of(c));
         await(a, "/records/tables/members", c.id());
         assertThat(a.ctl("peers", "rm", c.id()).out()).contains("Start b,");
-        assertThat(a.ctl("peers", "rm", "--force", c.id()).expectSuccess()).contains("until b can hear of it");
+        Program.Result forced = a.ctl("peers", "rm", "--force", c.id());
+        forced.expectSuccess();
+        assertThat(forced.err()).contains("until b can hear of it");
         a.kill();
         c.kill();
 
