@@ -135,7 +135,7 @@
     <bundle start-level="50">mvn:org.pinion/org.pinion.json/${project.version}</bundle>
   </feature>
   <feature name="pinion-toolkit" description="Jobs, tables, queries and guards, on which features are built" version="${project.version}">
-    <details>Also uses, if installed: pinion-policy</details>
+    <details>Also uses, if installed: pinion-access-users, pinion-policy</details>
     <feature>pinion-json</feature>
     <bundle start-level="50">mvn:org.pinion/org.pinion.toolkit/${project.version}</bundle>
   </feature>
@@ -310,6 +310,7 @@
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.placement/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-sizes" description="Sizes of pins, space reservations and the high-water mark" version="${project.version}">
+    <details>Also uses, if installed: pinion-buckets</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.sizes/${project.version}</bundle>

@@ -34,16 +34,15 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.state.PinChanges;
-import org.pinion.toolkit.job.ChangeLogs;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.table.ChangeLogs;
 
 /**
- * Follows the logs of changed records and pins, keeps the {@link Chores} that they leave in an {@link Agenda}, and does those that are due. It
+ * Follows the logs of changed records and pins, keeps the {@link SweepTasks} that they leave in a {@link SweepSchedule}, and does those that are due. It
  * scans the tables only if its place in the logs is unusable. The steps of its job are the only users of its fields.
  *
  * @spec bundles/buckets/README.md "The sweep"
@@ -52,13 +51,13 @@ final class BucketSweep {
     /** The local row with its place in the logs. */
     static final String PLACE = "buckets/place";
 
-    /** Most writes are complete after this time, and leave no chore. */
+    /** Most writes are complete after this time, and leave no task. */
     private static final Duration DEBOUNCE = Duration.ofSeconds(5);
 
-    /** How often the logs and the agenda are read without a notification. */
+    /** How often the logs and the schedule are read without a notification. */
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    /** Every peer keeps every chore, and leaves it for so long to the peer that is responsible. */
+    /** Every peer keeps every task, and leaves it for so long to the peer that is responsible. */
     private static final Duration TAKEOVER = Duration.ofMinutes(2);
 
     private static final Backoff RETRY = new Backoff(Duration.ofMinutes(1), Duration.ofMinutes(15));
@@ -69,8 +68,8 @@ final class BucketSweep {
     private static final int PAGE = 500;
 
     private final BucketTables tables;
-    private final Chores chores;
-    private final Agenda agenda;
+    private final SweepTasks tasks;
+    private final SweepSchedule schedule;
     private final ChangeLogs logs;
     private final InstantSource clock;
     private final Part<PinOwners> pins;
@@ -79,8 +78,8 @@ final class BucketSweep {
     BucketSweep(VersionCommits commits, Parts parts) {
         tables = commits.tables();
         clock = commits.executors().clock();
-        chores = new Chores(commits, parts);
-        agenda = new Agenda(parts);
+        tasks = new SweepTasks(commits, parts);
+        schedule = new SweepSchedule(parts);
         logs = new ChangeLogs(parts, PLACE);
         pins = parts.of(PinOwners.class);
         job = Job.define("buckets.sweep", JobScope.ONE_PEER_PER_KEY, parts, commits.executors())
@@ -111,12 +110,12 @@ final class BucketSweep {
         if (tables.commits().isBehind()) {
             return Next.after(DEBOUNCE);
         }
-        agenda.discard();
+        schedule.discard();
         try {
             return followAndWork(run);
-        } catch (Agenda.DamagedException e) {
+        } catch (SweepSchedule.DamagedException e) {
             run.partlyFailed(e);
-            agenda.discard();
+            schedule.discard();
             planScans();
             return Next.after(INTERVAL);
         }
@@ -124,18 +123,18 @@ final class BucketSweep {
 
     private Next followAndWork(JobRun run) {
         boolean hasMoreChanges = follow(run);
-        work(run, agenda.due(clock.instant(), PAGE));
-        agenda.flush();
+        work(run, schedule.due(clock.instant(), PAGE));
+        schedule.flush();
         if (hasMoreChanges) {
             return Next.NOW;
         }
-        return agenda.due(clock.instant().plus(INTERVAL), 1).stream()
+        return schedule.due(clock.instant().plus(INTERVAL), 1).stream()
                 .findFirst()
                 .map(first -> Next.at(first.due(), clock).orSooner(Next.after(INTERVAL)))
                 .orElse(Next.after(INTERVAL));
     }
 
-    /** Plans the chores of one page of changes, and returns whether there are more. */
+    /** Plans the tasks of one page of changes, and returns whether there are more. */
     private boolean follow(JobRun run) {
         ChangeLogs.Page page = logs.after(logs.saved(), true);
         if (page == null) {
@@ -143,19 +142,20 @@ final class BucketSweep {
             return false;
         }
         Stream.concat(
-                        page.records().stream().flatMap(change -> Chore.after(change.table(), change.key()).stream()),
+                        page.records().stream()
+                                .flatMap(change -> SweepTask.after(change.table(), change.key()).stream()),
                         page.pins().stream()
                                 .distinct()
-                                .filter(chores::concerns)
-                                .map(cid -> new Chore(Chore.Kind.PIN, cid.toString())))
+                                .filter(tasks::concerns)
+                                .map(cid -> new SweepTask(SweepTask.Kind.PIN, cid.toString())))
                 .distinct()
-                .forEach(chore -> plan(run, chore, 0));
-        agenda.flush();
+                .forEach(task -> plan(run, task, 0));
+        schedule.flush();
         logs.save(page.next());
         return page.isFull();
     }
 
-    /** The scans find every chore again. */
+    /** The scans find every task again. */
     private void planScans() {
         ChangeLogs.Place end = logs.end();
         if (end == null) {
@@ -163,65 +163,65 @@ final class BucketSweep {
                     ErrorCode.NOT_SUPPORTED,
                     "the consensus component keeps no log of changed records; use crdt or raft");
         }
-        agenda.clear();
+        schedule.clear();
         for (String table : List.of(BucketTables.KEYS, BucketTables.OWNERS, BucketTables.ENDS)) {
-            agenda.add(new Agenda.Entry(clock.instant(), new Chore(Chore.Kind.TABLE, table + "/"), 0));
+            schedule.add(new SweepSchedule.Entry(clock.instant(), new SweepTask(SweepTask.Kind.TABLE, table + "/"), 0));
         }
-        agenda.flush();
+        schedule.flush();
         logs.save(end);
     }
 
-    /** Enters a chore unless nothing is left to do, and returns whether it did. One that cannot be judged must not hold up the others. */
-    private boolean plan(JobRun run, Chore chore, int attempts) {
+    /** Enters a task unless nothing is left to do, and returns whether it did. One that cannot be judged must not hold up the others. */
+    private boolean plan(JobRun run, SweepTask task, int attempts) {
         Instant now = clock.instant();
         try {
-            Optional<Instant> due = chores.dueAt(chore, now);
-            due.ifPresent(time -> enter(run, chore, time, time.isAfter(now) ? 0 : attempts));
+            Optional<Instant> due = tasks.dueAt(task, now);
+            due.ifPresent(time -> enter(run, task, time, time.isAfter(now) ? 0 : attempts));
             return due.isPresent();
         } catch (RuntimeException e) {
             run.partlyFailed(e);
-            enter(run, chore, now, attempts + 1);
+            enter(run, task, now, attempts + 1);
             return true;
         }
     }
 
-    private void enter(JobRun run, Chore chore, Instant due, int attempts) {
-        // The agenda keeps whole seconds, and must not name a chore before it is due.
+    private void enter(JobRun run, SweepTask task, Instant due, int attempts) {
+        // The schedule keeps whole seconds, and must not name a task before it is due.
         Instant time = attempts > 0
                 ? clock.instant().plus(RETRY.after(attempts))
                 : due.plusSeconds(1)
-                        .plus(run.isMine(chore.key().getBytes(StandardCharsets.UTF_8)) ? Duration.ZERO : TAKEOVER);
-        agenda.add(new Agenda.Entry(time, chore, attempts));
+                        .plus(run.isMine(task.key().getBytes(StandardCharsets.UTF_8)) ? Duration.ZERO : TAKEOVER);
+        schedule.add(new SweepSchedule.Entry(time, task, attempts));
     }
 
-    private void work(JobRun run, List<Agenda.Entry> due) {
-        due.forEach(agenda::remove);
-        Map<Chore.Kind, List<Agenda.Entry>> byKind = new EnumMap<>(Chore.Kind.class);
-        Set<Chore> seen = new HashSet<>();
+    private void work(JobRun run, List<SweepSchedule.Entry> due) {
+        due.forEach(schedule::remove);
+        Map<SweepTask.Kind, List<SweepSchedule.Entry>> byKind = new EnumMap<>(SweepTask.Kind.class);
+        Set<SweepTask> seen = new HashSet<>();
         due.stream()
-                .filter(entry -> seen.add(entry.chore()))
-                .forEach(entry -> byKind.computeIfAbsent(entry.chore().kind(), none -> new ArrayList<>())
+                .filter(entry -> seen.add(entry.task()))
+                .forEach(entry -> byKind.computeIfAbsent(entry.task().kind(), none -> new ArrayList<>())
                         .add(entry));
         byKind.forEach((kind, entries) -> {
             switch (kind) {
-                case SLOT -> perform(run, entries, chores::settle);
-                case PARTS -> perform(run, entries, chores::endParts);
-                case OWNER -> perform(run, entries, chores::endOrphans);
-                case END -> perform(run, entries, chores::prune);
+                case SLOT -> perform(run, entries, tasks::settle);
+                case PARTS -> perform(run, entries, tasks::endParts);
+                case OWNER -> perform(run, entries, tasks::endOrphans);
+                case END -> perform(run, entries, tasks::prune);
                 // Asking whether a pin is settled has it adjusted.
-                case PIN -> entries.forEach(entry -> plan(run, entry.chore(), entry.attempts() + 1));
+                case PIN -> entries.forEach(entry -> plan(run, entry.task(), entry.attempts() + 1));
                 case SPACE, TABLE -> entries.forEach(entry -> scanPage(run, entry));
             }
         });
     }
 
-    /** Does the chores of one kind together, so that they share a barrier and their commits. */
-    private void perform(JobRun run, List<Agenda.Entry> entries, Consumer<List<String>> action) {
+    /** Does the tasks of one kind together, so that they share a barrier and their commits. */
+    private void perform(JobRun run, List<SweepSchedule.Entry> entries, Consumer<List<String>> action) {
         try {
             List<String> keys = entries.stream()
-                    .map(Agenda.Entry::chore)
+                    .map(SweepSchedule.Entry::task)
                     .filter(this::isDue)
-                    .map(Chore::key)
+                    .map(SweepTask::key)
                     .toList();
             if (!keys.isEmpty() && !tables.commits().isBehind()) {
                 action.accept(keys);
@@ -229,53 +229,53 @@ final class BucketSweep {
         } catch (RuntimeException e) {
             run.partlyFailed(e);
         }
-        entries.forEach(entry -> plan(run, entry.chore(), entry.attempts() + 1));
+        entries.forEach(entry -> plan(run, entry.task(), entry.attempts() + 1));
     }
 
-    private boolean isDue(Chore chore) {
+    private boolean isDue(SweepTask task) {
         Instant now = clock.instant();
         try {
-            return chores.dueAt(chore, now).filter(time -> !time.isAfter(now)).isPresent();
+            return tasks.dueAt(task, now).filter(time -> !time.isAfter(now)).isPresent();
         } catch (RuntimeException reportedWhenItIsPlannedAgain) {
             return false;
         }
     }
 
-    /** Plans the chores of the next rows of a scan, and the rest of the scan. */
-    private void scanPage(JobRun run, Agenda.Entry entry) {
-        Chore scan = entry.chore();
+    /** Plans the tasks of the next rows of a scan, and the rest of the scan. */
+    private void scanPage(JobRun run, SweepSchedule.Entry entry) {
+        SweepTask scan = entry.task();
         try {
-            Set<Chore> found = new LinkedHashSet<>();
-            Optional<String> rest = scan.kind() == Chore.Kind.TABLE ? readTable(scan, found) : readSpace(scan, found);
+            Set<SweepTask> found = new LinkedHashSet<>();
+            Optional<String> rest =
+                    scan.kind() == SweepTask.Kind.TABLE ? readTable(scan, found) : readSpace(scan, found);
             long unsettled = found.stream()
-                    .filter(chore -> plan(run, chore, 0) && chore.kind() == Chore.Kind.PIN)
+                    .filter(task -> plan(run, task, 0) && task.kind() == SweepTask.Kind.PIN)
                     .count();
             Instant time = clock.instant().plus(unsettled > 0 ? PAGE_PAUSE : Duration.ZERO);
-            rest.ifPresent(key -> agenda.add(new Agenda.Entry(time, new Chore(scan.kind(), key), 0)));
+            rest.ifPresent(key -> schedule.add(new SweepSchedule.Entry(time, new SweepTask(scan.kind(), key), 0)));
         } catch (RuntimeException e) {
             run.partlyFailed(e);
             enter(run, scan, clock.instant(), entry.attempts() + 1);
         }
     }
 
-    private Optional<String> readTable(Chore scan, Set<Chore> found) {
+    private Optional<String> readTable(SweepTask scan, Set<SweepTask> found) {
         String table = scan.head();
-        List<ClusterRecord> rows = tables.records()
-                .get()
-                .scan(table, "", scan.key().substring(table.length() + 1))
+        List<String> keys = tables.named(table)
+                .keys("", scan.key().substring(table.length() + 1))
                 .take(PAGE + 1);
-        rows.stream().limit(PAGE).forEach(row -> found.addAll(Chore.after(table, row.key())));
-        return rows.stream().skip(PAGE).findFirst().map(next -> table + "/" + next.key());
+        keys.stream().limit(PAGE).forEach(key -> found.addAll(SweepTask.after(table, key)));
+        return keys.stream().skip(PAGE).findFirst().map(next -> table + "/" + next);
     }
 
-    private Optional<String> readSpace(Chore scan, Set<Chore> found) {
+    private Optional<String> readSpace(SweepTask scan, Set<SweepTask> found) {
         List<Map.Entry<String, ObjectVersion>> rows =
                 tables.keys().entries(scan.head() + "/", scan.key()).take(PAGE + 1);
         rows.stream().limit(PAGE).map(Map.Entry::getValue).forEach(entry -> {
             if (entry.isUpload()) {
-                found.add(Chore.ofSpace(BucketRow.partsOf(entry.object().upload())));
+                found.add(SweepTask.ofSpace(BucketRow.partsOf(entry.object().upload())));
             } else if (entry.hasPin()) {
-                found.add(Chore.ofPin(entry.ownerKey()));
+                found.add(SweepTask.ofPin(entry.ownerKey()));
             }
         });
         return rows.stream().skip(PAGE).findFirst().map(Map.Entry::getKey);

@@ -19,7 +19,6 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.records.RecordReader;
@@ -40,7 +39,7 @@ record BucketTables(
         TableRows<OwnerRow> owners,
         TableRows<OwnerEndRow> ends,
         Commits commits,
-        Part<ClusterRecords> records,
+
         Part<RecordQuorum> quorum) {
     static final String BUCKETS = "buckets";
     static final String KEYS = "bucket-keys";
@@ -58,8 +57,17 @@ record BucketTables(
                         .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, true))
                         .open(parts),
                 new Commits(parts),
-                parts.of(ClusterRecords.class),
                 parts.of(RecordQuorum.class));
+    }
+
+    /** One of the tables that the sweep scans. */
+    TableRows<?> named(String table) {
+        return switch (table) {
+            case KEYS -> keys;
+            case OWNERS -> owners;
+            case ENDS -> ends;
+            default -> throw new IllegalArgumentException("the sweep scans no table " + table);
+        };
     }
 
     /** The records that this peer has. */

@@ -33,7 +33,7 @@ final class OrphanWatch {
     /** Within this time, the records of a member that is alive have arrived, or this peer knows that it is behind. */
     private static final Duration ARRIVAL = Duration.ofMinutes(2);
 
-    /** Most owners have their version by then, and their chores can go. */
+    /** Most owners have their version by then, and their tasks can go. */
     private static final Duration USUAL_WRITE = Duration.ofSeconds(30);
 
     /** A restart loses the watches, and the next look begins them again. */

@@ -39,7 +39,7 @@ import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Write;
-import org.pinion.toolkit.job.ChangeLogs;
+import org.pinion.toolkit.table.ChangeLogs;
 
 /** Makes the commits and pins of one bucket, for a benchmark's stopped peers. It is in this package to use the real rows. */
 public final class ObjectPreload {

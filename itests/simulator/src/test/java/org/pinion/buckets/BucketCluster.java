@@ -100,8 +100,8 @@ final class BucketCluster implements AutoCloseable {
         return tables.computeIfAbsent(cluster.peer(peer).process(), process -> BucketTables.open(process.parts));
     }
 
-    /** The rows of a peer's agenda. */
-    List<String> chores(int peer) {
+    /** The rows of a peer's schedule. */
+    List<String> tasks(int peer) {
         return localRows(peer, "buckets/due/");
     }
 

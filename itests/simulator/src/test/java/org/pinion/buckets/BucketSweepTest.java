@@ -61,9 +61,9 @@ class BucketSweepTest {
         });
     }
 
-    private void assertNoChores() {
+    private void assertNoTasks() {
         cluster.peers.forEach(peer ->
-                assertThat(buckets.chores(peer.index)).as("chores of %s", peer).isEmpty());
+                assertThat(buckets.tasks(peer.index)).as("tasks of %s", peer).isEmpty());
     }
 
     @Test
@@ -84,7 +84,7 @@ class BucketSweepTest {
         buckets.put(0, "new", 100);
         cluster.run(Duration.ofMinutes(5));
         assertThat(scanned).isNotEmpty().allMatch(key -> key.contains("/new\0") || key.contains(cid(100).toString()));
-        assertNoChores();
+        assertNoTasks();
     }
 
     private static Cid cid(int number) {
@@ -115,7 +115,7 @@ class BucketSweepTest {
     }
 
     @Test
-    void anEndGoesAfterThirtyDaysAndLeavesNoChore() {
+    void anEndGoesAfterThirtyDaysAndLeavesNoTask() {
         buckets.put(0, "a", 1);
         buckets.put(1, "a", 2);
         Upload upload = buckets.open(0).beginUpload("large", Map.of());
@@ -132,7 +132,7 @@ class BucketSweepTest {
         cluster.run(Duration.ofMinutes(10));
 
         assertThat(buckets.tables(2).ends().isEmpty()).isTrue();
-        assertNoChores();
+        assertNoTasks();
         assertThat(buckets.read(0, "a")).isEqualTo(2);
     }
 
@@ -162,7 +162,7 @@ class BucketSweepTest {
     }
 
     @Test
-    void aPeerWithoutAUsablePlaceScansOnceAndFindsItsChores() {
+    void aPeerWithoutAUsablePlaceScansOnceAndFindsItsTasks() {
         fill();
         buckets.open(0).remove(List.of("old1"));
         cluster.settle();
@@ -185,7 +185,7 @@ class BucketSweepTest {
     }
 
     @Test
-    void anUnreadableChoreDoesNotStopTheOthers() {
+    void anUnreadableTaskDoesNotStopTheOthers() {
         buckets.put(0, "a", 1);
         buckets.open(0).remove(List.of("a"));
         cluster.settle();
@@ -198,7 +198,7 @@ class BucketSweepTest {
         cluster.run(Duration.ofMinutes(10));
 
         assertThat(buckets.tables(0).ends().isEmpty()).isTrue();
-        assertNoChores();
+        assertNoTasks();
     }
 
     @Test

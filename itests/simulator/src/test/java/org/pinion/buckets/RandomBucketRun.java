@@ -197,7 +197,7 @@ final class RandomBucketRun {
         requests.check();
     }
 
-    /** A chore that has failed is repeated within a quarter of an hour. */
+    /** A task that has failed is repeated within a quarter of an hour. */
     private void assertEventually(Runnable check) {
         for (Instant end = cluster.in(Duration.ofMinutes(20)); ; cluster.run(Duration.ofSeconds(20))) {
             try {
@@ -270,9 +270,9 @@ final class RandomBucketRun {
         assertThat(buckets.tables(member.index).ends().keys("").take(3))
                 .as("the ends at %s", member)
                 .isEmpty();
-        assertThat(buckets.chores(member.index))
-                .as("the chores at %s", member)
-                .filteredOn(chore -> endsOrphans || !chore.contains(Chore.Kind.OWNER + ":"))
+        assertThat(buckets.tasks(member.index))
+                .as("the tasks at %s", member)
+                .filteredOn(task -> endsOrphans || !task.contains(SweepTask.Kind.OWNER + ":"))
                 .isEmpty();
         assertThat(buckets.localRows(member.index, "records/d"))
                 .as("the tombstones at %s", member)

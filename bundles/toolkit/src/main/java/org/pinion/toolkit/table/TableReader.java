@@ -54,7 +54,12 @@ public class TableReader<R> {
 
     /** The keys with a prefix in the order of their bytes, including those of unreadable rows. */
     public Cursor<String> keys(String prefix) {
-        return records.get().scan(table.name, prefix, "").map(ClusterRecord::key);
+        return keys(prefix, "");
+    }
+
+    /** As {@link #keys(String)}, beginning with a key or the first one behind it. */
+    public Cursor<String> keys(String prefix, String fromKey) {
+        return records.get().scan(table.name, prefix, fromKey).map(ClusterRecord::key);
     }
 
     /** The rows whose keys have a prefix, in the order of the keys' bytes. */

@@ -147,7 +147,7 @@ final class HistoryBench {
                         peer::log);
             }
         }));
-        // Tombstones go a minute after their deletions, and a peer's chores two minutes after those of the responsible
+        // Tombstones go a minute after their deletions, and a peer's tasks two minutes after those of the responsible
         // one.
         Thread.sleep(ScaleOptions.HISTORY_SETTLING.toMillis());
     }

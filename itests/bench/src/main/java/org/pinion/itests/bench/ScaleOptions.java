@@ -75,7 +75,7 @@ final class ScaleOptions {
 
     static final int OBJECT_PUTS = Integer.getInteger("scale.objects.puts", 1000);
 
-    /** It stands in for an hour. The sweep looks at its logs and its agenda every minute, and has no other timer. */
+    /** It stands in for an hour. The sweep looks at its logs and its schedule every minute, and has no other timer. */
     static final Duration OBJECT_IDLING = Duration.ofSeconds(Integer.getInteger("scale.objects.idle.seconds", 120));
 
     static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("scale.soak.minutes", 60));

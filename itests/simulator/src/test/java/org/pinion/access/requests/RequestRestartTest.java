@@ -30,7 +30,7 @@ import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
-import org.pinion.toolkit.job.ChangeLogs;
+import org.pinion.toolkit.table.ChangeLogs;
 
 /** The index and the review resume in the change logs instead of reading all requests. */
 class RequestRestartTest extends RequestsFixture {

@@ -41,7 +41,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.PinCodec;
-import org.pinion.toolkit.job.ChangeLogs;
+import org.pinion.toolkit.table.ChangeLogs;
 import org.pinion.toolkit.table.TableRows;
 
 /**

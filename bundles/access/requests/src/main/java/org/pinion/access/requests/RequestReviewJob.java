@@ -34,11 +34,11 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.UserUnpins;
-import org.pinion.toolkit.job.ChangeLogs;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.table.ChangeLogs;
 
 /**
  * Reviews pins against their requests, for whatever a crash or a full queue has kept the listeners from doing, and deletes old ends. It

@@ -35,7 +35,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.PinCodec;
-import org.pinion.toolkit.job.ChangeLogs;
+import org.pinion.toolkit.table.ChangeLogs;
 
 /**
  * This peer's index of the requests, in the datastore. Blocks; any thread reads, and {@link RequestIndexer} writes.

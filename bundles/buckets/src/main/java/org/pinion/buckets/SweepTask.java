@@ -16,11 +16,11 @@ package org.pinion.buckets;
 import java.util.List;
 
 /**
- * Something that the {@link BucketSweep} has to look at.
+ * A record or pin that the {@link BucketSweep} has to check.
  *
- * @param key what its kind says
+ * @param key identifies it, as its kind describes
  */
-record Chore(Kind kind, String key) {
+record SweepTask(Kind kind, String key) {
     /** The names are stored. */
     enum Kind {
         /** A slot, which may have hidden or ended versions, or an upload that expires. */
@@ -40,35 +40,35 @@ record Chore(Kind kind, String key) {
     }
 
     /** What the change of a record may have left to do. */
-    static List<Chore> after(String table, String key) {
+    static List<SweepTask> after(String table, String key) {
         return switch (table) {
             case BucketTables.KEYS -> ofVersion(key);
-            case BucketTables.OWNERS -> List.of(new Chore(Kind.OWNER, key), ofPin(key));
-            case BucketTables.ENDS -> List.of(new Chore(Kind.END, key), ofPin(key));
+            case BucketTables.OWNERS -> List.of(new SweepTask(Kind.OWNER, key), ofPin(key));
+            case BucketTables.ENDS -> List.of(new SweepTask(Kind.END, key), ofPin(key));
             // The replication factors may have changed.
             case BucketTables.BUCKETS ->
-                BucketRow.spacesOf(key).stream().map(Chore::ofSpace).toList();
+                BucketRow.spacesOf(key).stream().map(SweepTask::ofSpace).toList();
             default -> List.of();
         };
     }
 
-    private static List<Chore> ofVersion(String rowKey) {
+    private static List<SweepTask> ofVersion(String rowKey) {
         int end = rowKey.indexOf('\0');
         if (end < 0) {
             return List.of();
         }
-        Chore slot = new Chore(Kind.SLOT, rowKey.substring(0, end + 1));
+        SweepTask slot = new SweepTask(Kind.SLOT, rowKey.substring(0, end + 1));
         return rowKey.startsWith(BucketRow.partsOf(""))
-                ? List.of(slot, new Chore(Kind.PARTS, rowKey.substring(0, rowKey.indexOf('/') + 1)))
+                ? List.of(slot, new SweepTask(Kind.PARTS, rowKey.substring(0, rowKey.indexOf('/') + 1)))
                 : List.of(slot);
     }
 
-    static Chore ofPin(String ownerKey) {
-        return new Chore(Kind.PIN, ownerKey.substring(0, Math.max(0, ownerKey.indexOf('/'))));
+    static SweepTask ofPin(String ownerKey) {
+        return new SweepTask(Kind.PIN, ownerKey.substring(0, Math.max(0, ownerKey.indexOf('/'))));
     }
 
-    static Chore ofSpace(String space) {
-        return new Chore(Kind.SPACE, KeyCodec.start(space, ""));
+    static SweepTask ofSpace(String space) {
+        return new SweepTask(Kind.SPACE, KeyCodec.start(space, ""));
     }
 
     /** The part of its key up to the first slash. */

@@ -26,7 +26,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /**
- * This peer's chores, in the order in which they are due. Changes are collected until {@link #flush}. For one thread; blocks on the disk.
+ * This peer's tasks, in the order in which they are due. Changes are collected until {@link #flush}. For one thread; blocks on the disk.
  *
  * <pre>
  * buckets/due/ SECOND KIND : KEY = u8 the failed attempts
@@ -34,21 +34,21 @@ import org.pinion.spi.part.Parts;
  *
  * The second has 16 hexadecimal digits.
  */
-final class Agenda {
+final class SweepSchedule {
     private static final String PREFIX = "buckets/due/";
     private static final int SECOND_DIGITS = 2 * Long.BYTES;
 
     private final Part<Datastore> store;
     private WriteBatch batch = newBatch();
 
-    /** A stored chore. */
-    record Entry(Instant due, Chore chore, int attempts) {
+    /** A stored task. */
+    record Entry(Instant due, SweepTask task, int attempts) {
         private byte[] key() {
-            return rowKey(due, chore.kind() + ":" + chore.key());
+            return rowKey(due, task.kind() + ":" + task.key());
         }
     }
 
-    /** An entry cannot be read, so the chores have to be found again. */
+    /** An entry cannot be read, so the tasks have to be found again. */
     static final class DamagedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -57,11 +57,11 @@ final class Agenda {
         }
     }
 
-    Agenda(Parts parts) {
+    SweepSchedule(Parts parts) {
         store = parts.of(Datastore.class);
     }
 
-    /** The chores free space, so a full peer has to keep them too. */
+    /** The tasks free space, so a full peer has to keep them too. */
     private static WriteBatch newBatch() {
         return new WriteBatch(Purpose.MAKING_ROOM);
     }
@@ -76,7 +76,7 @@ final class Agenda {
         try {
             return store.get()
                     .scan(Space.META, rowKey(Instant.EPOCH, ""), rowKey(now.plusSeconds(1), ""))
-                    .map(Agenda::decode)
+                    .map(SweepSchedule::decode)
                     .take(limit);
         } catch (CorruptDataException | IllegalArgumentException e) {
             throw new DamagedException(e);
@@ -88,7 +88,7 @@ final class Agenda {
         int colon = text.indexOf(':');
         return new Entry(
                 Instant.ofEpochSecond(HexFormat.fromHexDigitsToLong(text, 0, SECOND_DIGITS)),
-                new Chore(Chore.Kind.valueOf(text.substring(SECOND_DIGITS, colon)), text.substring(colon + 1)),
+                new SweepTask(SweepTask.Kind.valueOf(text.substring(SECOND_DIGITS, colon)), text.substring(colon + 1)),
                 row.value()[0]);
     }
 

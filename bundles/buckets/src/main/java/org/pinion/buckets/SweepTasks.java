@@ -29,10 +29,10 @@ import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.toolkit.table.Commit;
 
 /**
- * Completes what crashes and concurrent writers have left. This peer's records say whether a chore is due, and those behind a barrier what it
+ * Completes what crashes and concurrent writers have left. This peer's records say whether a task is due, and those behind a barrier what it
  * ends. For the thread of the {@link BucketSweep}; methods block.
  */
-final class Chores {
+final class SweepTasks {
     private static final Duration UPLOAD_LIFETIME = Duration.ofDays(7);
 
     /** For so long, the trash can give an object back to its key. */
@@ -45,7 +45,7 @@ final class Chores {
     private final InstantSource clock;
     private final Part<PinOwners> pins;
 
-    Chores(VersionCommits commits, Parts parts) {
+    SweepTasks(VersionCommits commits, Parts parts) {
         this.commits = commits;
         tables = commits.tables();
         local = tables.local();
@@ -54,16 +54,16 @@ final class Chores {
         pins = parts.of(PinOwners.class);
     }
 
-    /** When a chore has to be done or looked at again; empty if nothing is left to do. */
-    Optional<Instant> dueAt(Chore chore, Instant now) {
-        String key = chore.key();
-        return switch (chore.kind()) {
+    /** When a task has to be done or looked at again; empty if nothing is left to do. */
+    Optional<Instant> dueAt(SweepTask task, Instant now) {
+        String key = task.key();
+        return switch (task.kind()) {
             case SLOT -> slotDueAt(local.versions(key), now);
             case PARTS -> firstOf(local, key).map(part -> isAbandoned(local, part) ? now : nextHour(now));
             case OWNER -> orphans.timeLeft(key).map(now::plus);
             case END -> local.ends().get(key).map(end -> end.ended().plus(END_LIFETIME));
             case PIN -> isSettled(key) ? Optional.empty() : Optional.of(now);
-            case SPACE -> firstOf(local, chore.head() + "/").map(any -> now);
+            case SPACE -> firstOf(local, task.head() + "/").map(any -> now);
             case TABLE -> Optional.of(now);
         };
     }
@@ -75,7 +75,7 @@ final class Chores {
         return versions.stream().anyMatch(ObjectVersion::isUpload) ? Optional.of(nextHour(now)) : Optional.empty();
     }
 
-    /** Most uploads end long before they expire, and their chores should not outlast them. Equal times make equal chores one. */
+    /** Most uploads end long before they expire, and their tasks should not outlast them. Equal times make equal tasks one. */
     private static Instant nextHour(Instant now) {
         return now.truncatedTo(ChronoUnit.HOURS).plus(1, ChronoUnit.HOURS);
     }
@@ -176,6 +176,6 @@ final class Chores {
         }
         ObjectVersion entry = end.entry();
         return (entry == null || !reader.hasVersion(entry.slot(), key))
-                && isSettled(Chore.ofPin(key).key());
+                && isSettled(SweepTask.ofPin(key).key());
     }
 }

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.toolkit.job;
+package org.pinion.toolkit.table;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the logs of changed pins and records for one reader, and stores its place in them, so that a job follows the changes across restarts
- * instead of scanning its tables. For pins alone there is {@link PinFeed}. Any thread; blocks on the disk.
+ * instead of scanning its tables. For pins alone there is {@code PinFeed}. Any thread; blocks on the disk.
  */
 public final class ChangeLogs {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.toolkit");
