@@ -354,13 +354,14 @@ class RoleMatrixTest {
                 || (answer.status == 403 && answer.body.contains("needs the role"));
     }
 
-    /** The pins, the settings, and all cluster records but the times at which the tokens were used. */
+    /** The pins, the settings, and all cluster records but the times at which the tokens were used, which also move the log's position. */
     private static List<String> state() throws Exception {
         List<String> state =
                 new ArrayList<>(List.of(rest("/allocations"), rest("/ui/api/settings"), rest("/invitations")));
         rest("/records/export")
                 .lines()
                 .filter(line -> !line.contains("\"token-uses\""))
+                .map(line -> line.replaceAll(",\"log_position\":\"\\w+\"", ""))
                 .forEach(state::add);
         state.addAll(send("admin", RPC_PORT, "POST", "/api/v0/refs/local", "")
                 .body

@@ -82,7 +82,7 @@ public final class SimulatedRecordLog {
                 send.run();
             }
         };
-        coordinator = new RecordCoordinator(access, new Voters(self, parts, peer -> false), parts, executors);
+        coordinator = new RecordCoordinator(access, new Voters(self, parts, peer -> ""), parts, executors);
     }
 
     private void changed(List<RecordChange> changes) {

@@ -141,8 +141,8 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
         cluster = parts.of(NamedCluster.class);
         config = parts.of(ClusterConfig.class);
         agreement = parts.of(MemberAgreement.class);
-        coordinator = new RecordCoordinator(
-                new OpenLog(), new Voters(host.id(), parts, this::runsAnotherProgram), parts, executors);
+        coordinator =
+                new RecordCoordinator(new OpenLog(), new Voters(host.id(), parts, this::agentOf), parts, executors);
         Part<JoinState> join = parts.of(JoinState.class);
         join.listen(() -> awaitJoin(join.now()));
         awaitJoin(join.now());
@@ -328,10 +328,8 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
         return coordinator.isBehind();
     }
 
-    private boolean runsAnotherProgram(PeerId peer) {
-        String agent =
-                host.peerstore().info(peer).map(info -> info.agentVersion()).orElse("");
-        return !agent.isEmpty() && !agent.startsWith("pinion/");
+    private String agentOf(PeerId peer) {
+        return host.peerstore().info(peer).map(info -> info.agentVersion()).orElse("");
     }
 
     @Override

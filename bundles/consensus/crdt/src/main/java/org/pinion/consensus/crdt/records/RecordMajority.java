@@ -152,11 +152,17 @@ final class RecordMajority {
                 .toList()));
     }
 
-    /** Completes when this peer has merged the log of another up to its present end. */
+    /**
+     * Completes when this peer has merged the log of another up to its present end. A peer of 0.2.0 does not tell its end, so any end will do.
+     * It acknowledges no commit either, so a majority that includes it also includes another member that has.
+     */
     CompletionStage<Void> mergeLogOf(PeerId peer) {
         LogProgress own = Objects.requireNonNullElseGet(log.now(), log::joined).progress();
         return queries.send(peer, END, Query.EMPTY)
-                .thenCompose(outcome -> own.awaitMerged(peer, outcome.orThrow(), TIMEOUT));
+                .thenCompose(
+                        outcome -> outcome.kind() == PeerOutcome.Kind.UNSUPPORTED && voters.predatesMajorities(peer)
+                                ? own.awaitAnyEnd(peer, TIMEOUT)
+                                : own.awaitMerged(peer, outcome.orThrow(), TIMEOUT));
     }
 
     /** Completes when another peer has merged this one's log up to its present end. */

@@ -14,7 +14,7 @@
 package org.pinion.consensus.crdt.records;
 
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -27,12 +27,12 @@ import org.pinion.toolkit.internal.Members;
 final class Voters {
     private final PeerId self;
     private final Part<Members> members;
-    private final Predicate<PeerId> lacksRecords;
+    private final Function<PeerId, String> agents;
 
-    /** {@code lacksRecords} says whether a peer is known to run another program. */
-    Voters(PeerId self, Parts parts, Predicate<PeerId> lacksRecords) {
+    /** {@code agents} returns the agent version with which a peer has identified itself, or the empty text. */
+    Voters(PeerId self, Parts parts, Function<PeerId, String> agents) {
         this.self = self;
-        this.lacksRecords = lacksRecords;
+        this.agents = agents;
         members = parts.of(Members.class);
     }
 
@@ -45,8 +45,19 @@ final class Voters {
         }
         return known.snapshot().peers().stream()
                 .filter(peer -> peer.trusted() && peer.role() == MemberState.Role.MEMBER)
-                .filter(peer -> !peer.peer().equals(self) && !lacksRecords.test(peer.peer()))
+                .filter(peer -> !peer.peer().equals(self) && !runsAnotherProgram(peer.peer()))
                 .toList();
+    }
+
+    private boolean runsAnotherProgram(PeerId peer) {
+        String agent = agents.apply(peer);
+        return !agent.isEmpty() && !agent.startsWith("pinion/");
+    }
+
+    /** Whether a peer runs a release that answers neither barriers nor majority writes. */
+    boolean predatesMajorities(PeerId peer) {
+        String agent = agents.apply(peer);
+        return agent.startsWith("pinion/0.1.") || agent.startsWith("pinion/0.2.");
     }
 
     /** Their number with this peer. Throws as {@link #others} does. */

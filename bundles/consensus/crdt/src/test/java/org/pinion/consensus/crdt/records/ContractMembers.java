@@ -64,8 +64,12 @@ final class ContractMembers implements AutoCloseable {
     private final Workers handlers = executors.workers("queries", 16, 1024);
 
     ContractPeer start(Path folder) {
+        return start(folder, "pinion/test", true);
+    }
+
+    ContractPeer start(Path folder, String agent, boolean answersQueries) {
         try {
-            Running started = new Running(folder);
+            Running started = new Running(folder, agent, answersQueries);
             members.forEach(other -> started.host
                     .connect(other.id(), other.host.addresses())
                     .toCompletableFuture()
@@ -88,12 +92,14 @@ final class ContractMembers implements AutoCloseable {
         private final Host host;
         private final OpenDatastore store;
         private final CrdtRecords records;
+        private final boolean answersQueries;
         private volatile boolean full;
 
-        Running(Path folder) throws IOException {
+        Running(Path folder, String agent, boolean answersQueries) throws IOException {
+            this.answersQueries = answersQueries;
             host = new NettyHostFactory()
                     .open(HostSettings.of(PrivateKey.generate(KeyType.ED25519))
-                            .withVersions("pinion/test", "")
+                            .withVersions(agent, "")
                             .withListen(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0"))));
             store = new RocksFactory().open(Files.createDirectories(folder), Map.of());
             records = new CrdtRecords(services.context(), host, executors);
@@ -134,7 +140,7 @@ final class ContractMembers implements AutoCloseable {
         @Override
         public Cursor<Map<String, Object>> stream(PeerId peer, String name, Map<String, ?> request, Duration timeout) {
             return members.stream()
-                    .filter(member -> member.id().equals(peer))
+                    .filter(member -> member.id().equals(peer) && member.answersQueries)
                     .flatMap(member -> member.served.stream())
                     .filter(handler -> handler.name().equals(name))
                     .findFirst()
