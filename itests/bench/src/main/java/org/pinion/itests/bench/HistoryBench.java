@@ -133,6 +133,17 @@ final class HistoryBench {
     }
 
     private void passRetention(PinionStore store, Path fakeTime) throws Exception {
+        // A pin that is released later would begin its time in the trash only then.
+        for (TestPeer peer : store.peers()) {
+            Await.until(
+                    peer.name() + " has released the replaced pins",
+                    LIMIT,
+                    () -> {
+                        String total = peer.get("/usage/total").body();
+                        return total.contains("\"pins\":" + KEYS + ",") ? "" : total;
+                    },
+                    peer::log);
+        }
         ProcessUse.awaitIdleChildren(LIMIT);
         store.stop();
         table.row("a peer's files before the retention", "MB", ScaleCluster.storeBytes(store.peer(1)) / 1e6);

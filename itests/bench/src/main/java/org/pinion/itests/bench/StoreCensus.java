@@ -43,7 +43,8 @@ record StoreCensus(Map<String, Size> groups) {
     /** These overwrite or drop their oldest rows at a fixed size, which an empty peer has not reached. */
     private static final List<String> RINGS = List.of("META consensus/journal/", PIN_CHANGES);
 
-    private static final Pattern GROUP = Pattern.compile("consensus/crdt/[a-z]+/|(consensus/)?[a-z-]+/");
+    private static final Pattern GROUP =
+            Pattern.compile("consensus/crdt/[a-z]+/|(consensus/|access/|maintenance/)?[a-z-]+/");
     private static final int LONGEST_GROUP = 40;
 
     /** A number of rows, and their bytes. */
