@@ -82,6 +82,11 @@ class RemoteChangesTest {
         }
 
         @Override
+        public List<PeerId> unheard() {
+            return awaited();
+        }
+
+        @Override
         public List<PeerId> awaited() {
             return heard ? List.of() : List.of(REMOVER);
         }
