@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.buckets.api.ObjectContent;
 import org.pinion.buckets.api.OpenBucket;
 import org.pinion.buckets.api.Precondition;
@@ -129,8 +130,9 @@ class BucketCommitsTest {
         assertThatThrownBy(() -> SimulatedCluster.await(waiting)).hasMessageContaining("has been revoked");
     }
 
-    @Test
-    void aDeletionAfterAFailedOverwriteStandsAtAFullPeerThatLosesTheOther() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aDeletionAfterAFailedOverwriteStandsAtAFullPeerThatLosesTheOther(int deleter) {
         buckets = new BucketCluster(new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1), 2);
         SimulatedCluster cluster = buckets.cluster;
         buckets.put(0, "a", 1);
@@ -139,7 +141,7 @@ class BucketCommitsTest {
         assertThatThrownBy(() -> buckets.open(0).put("a", BucketCluster.empty(), Precondition.NONE))
                 .hasMessageContaining("majority");
 
-        buckets.open(1).remove(List.of("a"));
+        buckets.open(deleter).remove(List.of("a"));
         cluster.peer(0).kill();
         cluster.settle();
         cluster.peer(1).diskFull = false;

@@ -139,14 +139,16 @@ class BucketFaultsTest {
             Path filler = disk.folder().resolve("filler");
             // What is left lies between the parts of the reserve for records and for deletions.
             Files.write(filler, new byte[(int) (disk.free() - (9 << 20))]);
-            peers.await(
-                    "the full disk",
-                    () -> peers.peer(1)
-                                            .ctl("users", "add", "u" + System.nanoTime())
-                                            .exitCode()
-                                    == 0
-                            ? "it takes records"
-                            : "");
+            // The datastore looks at its disk once per mebibyte that is written.
+            byte[] content = new byte[2 << 20];
+            new Random(1).nextBytes(content);
+            Program.Result add = peers.peer(1)
+                    .ctl(
+                            "add",
+                            "--local",
+                            Files.write(folder.resolve("file"), content).toString());
+            assertThat(add.out() + add.err()).contains("disk full");
+            assertThat(peers.peer(1).ctl("users", "add", "grace").err()).contains("disk full");
 
             // Under CRDT it gets no majority, but stays in the log of the first peer.
             catchThrowable(() -> peers.put(0, "empty", ""));

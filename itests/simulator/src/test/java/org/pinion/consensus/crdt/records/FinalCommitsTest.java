@@ -72,6 +72,26 @@ class FinalCommitsTest {
     }
 
     @Test
+    void aFullMemberGetsTheDeletionsOnWhichAnAcknowledgedOneRests() {
+        start(3);
+        records.commit(0, MAJORITY, put("version 1", "old"), put("other", "old"), put("kept", "old"));
+        cluster.settle();
+        records.peer(2).kill();
+        records.peer(1).diskFull = true;
+        records.commit(0, LOCAL, put("version 2", "new"), delete("version 1"));
+        records.commit(0, LOCAL, put("version 3", "new"), delete("version 2"));
+        records.commit(0, LOCAL, put("unrelated", "new"), delete("kept"));
+        records.commit(0, LOCAL, delete("other"));
+
+        records.commit(0, MAJORITY, delete("version 3"));
+        records.peer(0).kill();
+        records.peer(2).start();
+        cluster.settle();
+
+        assertThat(records.read(2)).isEqualTo(Map.of("kept", "old"));
+    }
+
+    @Test
     void aPeerWhoseRemovalAMajorityKnowsHasNoEffectThroughAMemberThatDoesNot() {
         start(5);
         cluster.partition(3, 4);

@@ -24,6 +24,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordReader;
@@ -31,6 +32,8 @@ import org.pinion.toolkit.query.Queries;
 
 /** Everything that the records do with other members beyond following their logs: majorities, remote reads and collection. Thread-safe. */
 final class RecordCoordinator {
+    private static final int MAX_OVERTAKING = 4096;
+
     private final LogAccess log;
     private final Voters voters;
     private final RecordMajority majority;
@@ -43,7 +46,9 @@ final class RecordCoordinator {
         this.log = log;
         this.voters = voters;
         Queries queries = new Queries(parts);
-        majority = new RecordMajority(log, voters, queries);
+        Workers workers = executors.workers("records.overtaking", 1, MAX_OVERTAKING);
+        parts.untilClosed(workers::close);
+        majority = new RecordMajority(log, voters, queries, workers);
         remoteReads = new RemoteRecordReads(log, voters, queries);
         collector = new TombstoneCollector(log, voters, majority, parts, executors);
         resync = new RecordResync(log, voters, majority, parts, executors);

@@ -186,16 +186,17 @@ final class RecordLog {
     }
 
     /**
-     * Merges one commit ahead of the changes that precede it in the log of its author.
+     * Merges commits ahead of the changes that precede them in the log of their sender.
      *
-     * @throws ClusterException {@code STORAGE} unless all its writes may use the reserve of a full disk
+     * @throws ClusterException {@code STORAGE} unless all their writes may use the reserve of a full disk
      */
-    List<RecordChange> mergeAhead(PeerId author, List<LogEntry> commit, LogProgress.End end) {
-        if (new RecordPolicies(storage.store()).purpose(LogEntry.changes(commit)) != Purpose.MAKING_ROOM) {
+    List<RecordChange> mergeAhead(PeerId author, List<LogEntry> entries, LogProgress.End end) {
+        if (new RecordPolicies(storage.store()).purpose(LogEntry.changes(entries)) != Purpose.MAKING_ROOM) {
             throw new ClusterException(ErrorCode.STORAGE, "the commit needs space, so it has to wait for its turn");
         }
         LogBatch batch = storage.newBatch();
-        new RecordMerger(storage, trust, batch, author).merge(commit, false);
+        RecordMerger merger = new RecordMerger(storage, trust, batch, author);
+        LogEntry.commits(entries).forEach(commit -> merger.merge(commit, false));
         if (!rows.progress().hasMerged(author, end)) {
             storage.catchUp().stageAhead(batch, author, new LogPosition(end.epoch(), end.sequence()));
         }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
@@ -31,12 +32,15 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.DocumentField;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Workers;
 import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.query.PeerOutcome;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The majority writes and read barriers of CRDT. Both compare positions in the change logs, whose streams carry the records as usual.
@@ -47,6 +51,8 @@ import org.pinion.toolkit.query.Query;
 final class RecordMajority {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.crdt");
+
     /** With up to so many members, a writer and one other member are a majority. */
     private static final int MAX_VOTERS_OF_PAIR = 3;
 
@@ -56,12 +62,18 @@ final class RecordMajority {
             new Query<>("records.await", LogProgress.End.class, Stored.class, TIMEOUT.plusSeconds(2));
     private static final Query<Overtaking, Stored> STORE =
             new Query<>("records.store", Overtaking.class, Stored.class, TIMEOUT);
+    private static final Query<Query.Empty, LogPosition> POSITION =
+            new Query<>("records.position", Query.Empty.class, LogPosition.class, TIMEOUT);
     private static final Query<LogProgress.End, Query.Empty> CONFIRM =
             new Query<>("records.confirm", LogProgress.End.class, Query.Empty.class, TIMEOUT);
 
     private final LogAccess log;
     private final Voters voters;
     private final Queries queries;
+    private final Workers workers;
+
+    /** A majority has merged this peer's log up to here. */
+    private volatile LogPosition replicated = LogPosition.START;
 
     /** A slow member has one request of each kind outstanding, however many callers go on without it. */
     private final Map<PeerId, Member> members = new ConcurrentHashMap<>();
@@ -69,11 +81,12 @@ final class RecordMajority {
     /** {@code provisional} says that the changes become final only by {@link #CONFIRM}. Release 0.3.0 leaves it out. */
     record Stored(@DocumentField(optional = true) @Nullable Boolean provisional) {}
 
-    /** The encoded entries of a commit, for a member whose disk refuses the changes before it. */
+    /** The encoded entries of whole commits, for a member whose disk refuses the changes before them. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Overtaking(byte[] entries, LogProgress.End end) {}
 
-    RecordMajority(LogAccess log, Voters voters, Queries queries) {
+    RecordMajority(LogAccess log, Voters voters, Queries queries, Workers workers) {
+        this.workers = workers;
         this.log = log;
         this.voters = voters;
         this.queries = queries;
@@ -98,6 +111,7 @@ final class RecordMajority {
                         commit.end,
                         () -> log.change(open -> open.mergeAhead(
                                 sender, LogEntry.decodeAll(ByteBuffer.wrap(commit.entries)), commit.end))));
+        queries.answer(POSITION, (sender, none) -> log.joined().positionIn(sender));
         queries.answer(CONFIRM, (sender, end) -> {
             log.run(open -> open.confirm(sender, end));
             return Query.EMPTY;
@@ -145,7 +159,11 @@ final class RecordMajority {
         RecordLog open = log.now();
         LogProgress.End end =
                 open == null ? LogProgress.End.NONE : open.progress().end();
-        List<Response> stored = ask(member -> member.store(commit, end));
+        List<Response> merged = ask(Member::sendLog);
+        majorityOf(merged).thenRun(() -> replicated = new LogPosition(end.epoch(), end.sequence()));
+        List<Response> stored = merged.stream()
+                .map(response -> response.or((member, refusal) -> member.overtake(commit, end, refusal)))
+                .toList();
         CompletionStage<Void> atMajority = majorityOf(stored);
         return atMajority.thenCompose(reached -> majorityOf(stored.stream()
                 .map(response -> response.then(member -> member.confirm(end)))
@@ -175,6 +193,16 @@ final class RecordMajority {
         Response then(Function<Member, CompletionStage<Void>> next) {
             Member other = member;
             return other == null ? this : new Response(name, other, done.thenCompose(first -> next.apply(other)));
+        }
+
+        Response or(BiFunction<Member, ClusterException, CompletionStage<Void>> fallback) {
+            Member other = member;
+            return other == null
+                    ? this
+                    : new Response(
+                            name,
+                            other,
+                            done.exceptionallyCompose(thrown -> fallback.apply(other, ClusterException.of(thrown))));
         }
     }
 
@@ -213,6 +241,7 @@ final class RecordMajority {
         private final PeerId peer;
         private final SharedRounds barriers;
         private final SharedRounds writes;
+        private final OvertakingCommits overtaking = new OvertakingCommits();
 
         /** As its last response said. Once that is false, it has no provisional change of this peer. */
         private volatile boolean hasProvisional;
@@ -238,15 +267,54 @@ final class RecordMajority {
             return barriers.join();
         }
 
-        CompletionStage<Void> store(List<LogEntry> commit, LogProgress.End end) {
-            return writes.join().exceptionallyCompose(thrown -> {
-                ClusterException refusal = ClusterException.of(thrown);
-                if (commit.isEmpty() || refusal.code() != ErrorCode.STORAGE) {
-                    throw refusal;
-                }
-                return queries.send(peer, STORE, new Overtaking(LogEntry.encodeAll(commit), end))
-                        .thenAccept(outcome -> note(outcome.response().orElseThrow(() -> refusal)));
-            });
+        CompletionStage<Void> sendLog() {
+            return writes.join();
+        }
+
+        /** Has a member that is full store a commit ahead of its turn. Fails with the refusal of the log if that is impossible. */
+        CompletionStage<Void> overtake(List<LogEntry> commit, LogProgress.End end, ClusterException refusal) {
+            if (commit.isEmpty() || refusal.code() != ErrorCode.STORAGE) {
+                throw refusal;
+            }
+            return queries.send(peer, POSITION, Query.EMPTY)
+                    .thenCompose(position -> onLane(open -> select(open, commit, position.orThrow(), end)))
+                    .thenCompose(selection -> store(selection.commits(), end)
+                            .thenCompose(stored -> onLane(open -> {
+                                overtaking.sent(selection.sequences());
+                                return selection;
+                            })))
+                    .handle((selection, failure) -> {
+                        if (failure != null) {
+                            LOG.debug("{} did not store a commit ahead of its turn: {}", peer, failure.getMessage());
+                            throw refusal;
+                        }
+                        return null;
+                    });
+        }
+
+        private <T> CompletionStage<T> onLane(Function<RecordLog, T> task) {
+            return workers.call("too many commits wait for a full member", () -> log.call(task));
+        }
+
+        private OvertakingCommits.Selection select(
+                RecordLog open, List<LogEntry> commit, LogPosition position, LogProgress.End end) {
+            LogEpochs epochs = open.storage().rows().epochs();
+            long known = Math.max(epochs.sharedWith(position), epochs.sharedWith(replicated));
+            return overtaking.select(open.storage(), commit, known, end.sequence());
+        }
+
+        /** Sends commits in their order, a page at a time. */
+        private CompletionStage<Void> store(List<List<LogEntry>> commits, LogProgress.End end) {
+            List<LogEntry> page = new ArrayList<>();
+            int count = 0;
+            for (long bytes = 0; count < commits.size() && bytes < RecordProtocol.PAGE_BYTES; count++) {
+                page.addAll(commits.get(count));
+                bytes += OvertakingCommits.bytes(commits.get(count));
+            }
+            List<List<LogEntry>> rest = commits.subList(count, commits.size());
+            CompletionStage<Void> stored = queries.send(peer, STORE, new Overtaking(LogEntry.encodeAll(page), end))
+                    .thenAccept(outcome -> note(outcome.orThrow()));
+            return rest.isEmpty() ? stored : stored.thenCompose(done -> store(rest, end));
         }
 
         CompletionStage<Void> confirm(LogProgress.End end) {
