@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -154,7 +155,7 @@ public final class RecordReads implements BarrierReader.Replica {
         return engine.members().stream()
                 .filter(member -> !member.equals(self)
                         && transport.supportsCommits(member).orElse(false))
-                .sorted(Comparator.comparing(member -> !member.equals(leader)))
+                .sorted(Comparator.comparing(member -> !Objects.equals(member, leader)))
                 .limit(MAX_SOURCES)
                 .toList();
     }
