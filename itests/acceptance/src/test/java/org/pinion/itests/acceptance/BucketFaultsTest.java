@@ -251,9 +251,10 @@ class BucketFaultsTest {
     private static void awaitCollection(BucketPeers peers) {
         for (TestPeer peer : peers.cluster.peers()) {
             peers.await("the collection at " + peer.name(), () -> {
-                String jobs = peer.ctl("jobs").expectSuccess();
+                String jobs = peer.ctl("jobs", "ls", "--all").expectSuccess();
                 return jobs.lines()
-                                .anyMatch(job -> job.contains("records.collect") && job.contains("no tombstones left"))
+                                .anyMatch(job ->
+                                        job.matches("records.collect +" + peer.name() + " .*no tombstones left.*"))
                         ? ""
                         : jobs;
             });
