@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,21 +138,10 @@ class BucketFaultsTest {
             List.of("a", "b", "c").forEach(name -> peers.retry("a write", () -> peers.put(0, name, "content " + name)));
             BucketPeers.Key revoked = peers.createKey(0);
             Path filler = disk.folder().resolve("filler");
-            // What is left lies between the parts of the reserve for records and for deletions.
-            Files.write(filler, new byte[(int) (disk.free() - (9 << 20))]);
-            // The datastore looks at its disk once per mebibyte that is written.
-            byte[] content = new byte[2 << 20];
-            new Random(1).nextBytes(content);
-            Program.Result add = peers.peer(1)
-                    .ctl(
-                            "add",
-                            "--local",
-                            Files.write(folder.resolve("file"), content).toString());
-            assertThat(add.out() + add.err()).contains("disk full");
-            assertThat(peers.peer(1).ctl("users", "add", "grace").err()).contains("disk full");
+            peers.await("the full disk", () -> fill(disk, filler, peers.peer(1)));
 
             // Under CRDT it gets no majority, but stays in the log of the first peer.
-            catchThrowable(() -> peers.put(0, "empty", ""));
+            var unused = catchThrowable(() -> peers.put(0, "empty", ""));
             peers.retry("the leader", () -> peers.get(0, "a"));
             assertThat(peers.objects(1)).containsEntry("a", "content a").isEqualTo(peers.objects(0));
             peers.delete(0, "a");
@@ -165,6 +155,18 @@ class BucketFaultsTest {
             peers.retry("a write", () -> peers.put(0, "d", "content d"));
             peers.assertObjectsAfterGc(Map.of("c", "content c", "d", "content d"));
         }
+    }
+
+    /** Leaves space for deletions, but not for other records. The datastore frees some when it notices, so this has to be repeated. */
+    private String fill(SmallDisk disk, Path filler, TestPeer peer) throws IOException {
+        byte[] surplus = new byte[(int) Math.max(0, disk.free() - (10 << 20))];
+        Files.write(filler, surplus, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        // The datastore looks at its disk once per mebibyte that is written.
+        byte[] content = new byte[2 << 20];
+        new Random(1).nextBytes(content);
+        peer.ctl("add", "--local", Files.write(folder.resolve("file"), content).toString());
+        Program.Result write = peer.ctl("users", "add", "user" + System.nanoTime());
+        return write.err().contains("disk full") ? "" : write + " with " + disk.free() + " bytes free";
     }
 
     @ParameterizedTest
