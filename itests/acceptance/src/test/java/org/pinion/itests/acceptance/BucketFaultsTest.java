@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +137,7 @@ class BucketFaultsTest {
             List.of("a", "b", "c").forEach(name -> peers.retry("a write", () -> peers.put(0, name, "content " + name)));
             BucketPeers.Key revoked = peers.createKey(0);
             Path filler = disk.folder().resolve("filler");
-            peers.await("the full disk", () -> fill(disk, filler, peers.peer(1)));
+            fill(disk, filler, peers.peer(1));
 
             // Under CRDT it gets no majority, but stays in the log of the first peer.
             var unused = catchThrowable(() -> peers.put(0, "empty", ""));
@@ -157,16 +156,15 @@ class BucketFaultsTest {
         }
     }
 
-    /** Leaves space for deletions, but not for other records. The datastore frees some when it notices, so this has to be repeated. */
-    private String fill(SmallDisk disk, Path filler, TestPeer peer) throws IOException {
-        byte[] surplus = new byte[(int) Math.max(0, disk.free() - (10 << 20))];
-        Files.write(filler, surplus, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    /** Leaves space for deletions, but not for other records. */
+    private void fill(SmallDisk disk, Path filler, TestPeer peer) throws IOException {
+        Files.write(filler, new byte[(int) (disk.free() - (10 << 20))]);
         // The datastore looks at its disk once per mebibyte that is written.
         byte[] content = new byte[2 << 20];
         new Random(1).nextBytes(content);
-        peer.ctl("add", "--local", Files.write(folder.resolve("file"), content).toString());
-        Program.Result write = peer.ctl("users", "add", "user" + System.nanoTime());
-        return write.err().contains("disk full") ? "" : write + " with " + disk.free() + " bytes free";
+        Path file = Files.write(folder.resolve("file"), content);
+        assertThat(peer.ctl("add", "--local", file.toString()).out()).contains("disk full");
+        assertThat(peer.ctl("users", "add", "grace").out()).contains("disk full");
     }
 
     @ParameterizedTest

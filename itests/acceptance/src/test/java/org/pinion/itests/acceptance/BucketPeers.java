@@ -27,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
@@ -86,14 +87,18 @@ final class BucketPeers implements AutoCloseable {
         cluster.start();
         for (TestPeer peer : cluster.peers()) {
             peer.service("shell", "-c", "feature:install pinion-s3").expectSuccess();
-            await("the commands of S3", () -> peer.ctl("access-keys", "ls").err());
+            await("the commands of S3", () -> failureOf(peer.ctl("access-keys", "ls")));
             peer.reconfigure(json ->
                     json.withObject("/api/s3").put("http_listen_multiaddress", TeamPeer.address(TestPeer.freePort())));
         }
-        await("a user", () -> peer(0).ctl("users", "add", "ada").err());
+        await("a user", () -> failureOf(peer(0).ctl("users", "add", "ada")));
         Key created = createKey(0);
         retry("the bucket", () -> client(0, created).createBucket(create -> create.bucket(BUCKET)));
         return created;
+    }
+
+    private static String failureOf(Program.Result result) {
+        return result.exitCode() == 0 ? "" : result.toString();
     }
 
     TestPeer peer(int index) {
@@ -167,7 +172,7 @@ final class BucketPeers implements AutoCloseable {
                 .boxed()
                 .toList();
         for (int peer : running) {
-            await("a gc", () -> peer(peer).ctl("ipfs", "gc", "--local").exitCode() == 0 ? "" : "it has failed");
+            await("a gc", () -> failureOf(peer(peer).ctl("ipfs", "gc", "--local")));
         }
         for (int peer : running) {
             AtomicReference<Map<String, String>> found = new AtomicReference<>();

@@ -31,6 +31,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.FakeTime;
+import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.records.RecordCommit;
@@ -128,8 +129,12 @@ final class HistoryBench {
                 .forEach(peer -> Await.until(
                         peer.name() + " lists its buckets",
                         LIMIT,
-                        () -> peer.ctl("buckets", "ls").err(),
+                        () -> failureOf(peer.ctl("buckets", "ls")),
                         peer::log));
+    }
+
+    private static String failureOf(Program.Result result) {
+        return result.exitCode() == 0 ? "" : result.toString();
     }
 
     private void passRetention(PinionStore store, Path fakeTime) throws Exception {
@@ -185,7 +190,7 @@ final class HistoryBench {
             Await.until(
                     peer.name() + " compacts its history",
                     LIMIT,
-                    () -> peer.ctlWithin(LIMIT, "state", "compact").err(),
+                    () -> failureOf(peer.ctlWithin(LIMIT, "state", "compact")),
                     peer::log);
         }
         store.stop();
