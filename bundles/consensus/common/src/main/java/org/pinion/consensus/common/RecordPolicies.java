@@ -62,8 +62,9 @@ public final class RecordPolicies {
         return change.value() == null || of(change).usesReserve();
     }
 
-    /** The purpose of a batch with these changes. */
+    /** The purpose of a batch with these changes, of which a later one may declare the policy of an earlier one. */
     public Purpose purpose(List<RecordChange> changes) {
+        changes.forEach(this::learn);
         return changes.stream().allMatch(this::usesReserve) ? Purpose.MAKING_ROOM : Purpose.RECORDS;
     }
 

@@ -22,11 +22,14 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordPolicies;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Purpose;
+import org.pinion.toolkit.table.TablePolicies;
 
 /**
  * Chooses what one full member has to store for a commit that it acknowledges ahead of its turn. The commit may rest on earlier ones that no
@@ -77,13 +80,32 @@ final class OvertakingCommits {
                 selection.sequences.add(sequence);
             } else if (earlier.stream()
                     .map(LogEntry::change)
-                    .anyMatch(change -> change.value() != null && isOverwritten(change, clocks))) {
+                    .anyMatch(change -> isRow(change) && isOverwritten(change, clocks))) {
                 throw hasToWait("it rests on a commit that needs space");
             }
         });
         selection.commits.removeIf(List::isEmpty);
+        selection.commits.addAll(declarations(storage, selection.commits));
         Collections.reverse(selection.commits);
         return selection;
+    }
+
+    private static boolean isRow(RecordChange change) {
+        return change.value() != null && !change.table().equals(TablePolicies.TABLE);
+    }
+
+    /** The member learns only from a table's declared policy that its rows may use the reserve. */
+    private static List<List<LogEntry>> declarations(LogStorage storage, List<List<LogEntry>> commits) {
+        return commits.stream()
+                .flatMap(commit -> LogEntry.changes(commit).stream())
+                .filter(OvertakingCommits::isRow)
+                .map(RecordChange::table)
+                .distinct()
+                .map(table ->
+                        RecordRows.find(storage.store(), new RecordChange(TablePolicies.TABLE, table, null, 0).name()))
+                .flatMap(Stream::ofNullable)
+                .map(stored -> List.of(LogEntry.single(stored.change(), null)))
+                .toList();
     }
 
     /** The member has stored these commits. */
