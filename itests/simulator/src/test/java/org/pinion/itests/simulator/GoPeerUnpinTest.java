@@ -121,8 +121,9 @@ class GoPeerUnpinTest {
     }
 
     @Test
-    void anUnpinThatIsWithheldForAnAbsentMemberIsNotUndone() {
-        cluster.peer(2).kill();
+    void anUnpinThatIsWithheldWithoutAMajorityIsNotUndone() {
+        cluster.start(1).settle();
+        cluster.peers.subList(2, 4).forEach(SimulatedPeer::kill);
         cluster.peer(1).start();
         cluster.settle();
         pinAndRemoveAtAGoPeer(null, cluster.peer(0)::start);
