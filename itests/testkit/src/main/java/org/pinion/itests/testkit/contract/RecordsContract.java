@@ -40,7 +40,7 @@ public abstract class RecordsContract {
     /** For an implementation's test. */
     protected RecordsContract() {}
 
-    /** Starts the only member. Its records also implement {@link RecordCommits}, {@link RecordChanges} and {@link RecordCounts}. */
+    /** Starts the only member. Its records also implement {@code RecordCommits}, {@code RecordChanges} and {@code RecordCounts}. */
     protected abstract ClusterRecords startAlone();
 
     private ContractRecords start() {
