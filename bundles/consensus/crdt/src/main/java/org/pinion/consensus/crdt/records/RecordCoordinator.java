@@ -72,7 +72,7 @@ final class RecordCoordinator {
         resync.logChanged();
     }
 
-    /** As {@link RecordCommits#barrier}. Members of release 0.3.0 serve no remote reads, so a peer that is behind then waits for their logs. */
+    /** As {@link org.pinion.spi.records.RecordCommits#barrier}. Members of release 0.3.0 serve no remote reads, so a peer that is behind then waits for their logs. */
     CompletionStage<RecordReader> barrier(RecordReader local) {
         Supplier<CompletionStage<RecordReader>> caughtUp =
                 () -> majority.catchUp().thenApply(done -> local);
@@ -97,7 +97,7 @@ final class RecordCoordinator {
                                 .anyMatch(source -> isFollowed(open, source)));
     }
 
-    /** As {@link RecordCommits#isBehind}. What is missing from a member that has gone offline in the order of its log is a partition like any other. */
+    /** As {@link org.pinion.spi.records.RecordCommits#isBehind}. What is missing from a member that has gone offline in the order of its log is a partition like any other. */
     boolean isBehind() {
         RecordLog open = log.now();
         if (open == null) {
