@@ -37,7 +37,7 @@ import org.pinion.toolkit.table.Table;
  * }</pre>
  *
  * @param <R> the rows
- * @spec docs/extend/storage-api.md "Issue and revoke credentials"
+ * @spec bundles/toolkit/README.md "Issue and revoke credentials"
  */
 public final class CredentialKind<R> {
     /** A revocation has to outlast its credential on every clock that could still accept the credential. */

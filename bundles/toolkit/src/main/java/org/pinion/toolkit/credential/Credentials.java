@@ -45,7 +45,7 @@ import org.pinion.toolkit.table.TableRows;
  * concurrent writes and no restore undoes it. Any thread; it blocks, and fails as {@link TableRows} does.
  *
  * @param <R> the rows
- * @spec docs/extend/storage-api.md "Issue and revoke credentials"
+ * @spec bundles/toolkit/README.md "Issue and revoke credentials"
  */
 public final class Credentials<R> {
     private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(15);

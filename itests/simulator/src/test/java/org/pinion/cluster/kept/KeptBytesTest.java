@@ -91,6 +91,10 @@ class KeptBytesTest {
         cluster.joining = true;
         cluster.checksHealth = true;
         startWithACopyOnB("24h");
+        // Two of three members would be a majority, which withholds nothing.
+        cluster.start(1).settle();
+        SimulatedPeer d = cluster.peer(3);
+        d.kill();
         c.kill();
         b.kill();
         b.start();
@@ -100,17 +104,24 @@ class KeptBytesTest {
         cluster.run(Duration.ofMinutes(3));
 
         assertThat(kept())
-                .containsExactly(b + " withheld-unpin 1000: ipfs-cluster-ctl peers drain " + c, c + " unknown null:");
+                .containsExactly(
+                        b + " withheld-unpin 1000: ipfs-cluster-ctl peers drain " + c
+                                + " && ipfs-cluster-ctl peers drain " + d,
+                        c + " unknown null:",
+                        d + " unknown null:");
         assertThat(a.get(ClusterHealth.class).problems())
                 .anyMatch(problem -> problem.code().equals("unpins-withheld")
-                        && problem.text().contains("peers drain " + c.id));
+                        && problem.text().contains("peers drain")
+                        && problem.text().contains(c.id.toString()));
 
-        a.operator().lines("PeerDrain", "peer=" + c.id);
+        List.of(c, d).forEach(offline -> a.operator().lines("PeerDrain", "peer=" + offline.id));
         cluster.run(Duration.ofMinutes(1));
-        assertThat(kept()).containsExactly(b + " trash 1000: ipfs-cluster-ctl trash empty", c + " unknown null:");
+        assertThat(kept())
+                .containsExactly(
+                        b + " trash 1000: ipfs-cluster-ctl trash empty", c + " unknown null:", d + " unknown null:");
         b.get(ReclaimableContent.class).releaseAll();
         assertThat(b.node.copies).isEmpty();
-        assertThat(kept()).containsExactly(c + " unknown null:");
+        assertThat(kept()).containsExactly(c + " unknown null:", d + " unknown null:");
         assertThat(a.get(ClusterHealth.class).problems())
                 .noneMatch(problem -> problem.code().equals("unpins-withheld"));
 
