@@ -30,6 +30,7 @@ import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordCounts;
 import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordQuorum;
@@ -136,10 +137,15 @@ public final class TableRows<R> extends TableReader<R> {
         TableRules rules = table.rules;
         ClusterRecords recordedIn = policyRecordedIn;
         return rules == null
-                        || (recordedIn != null && recordedIn.equals(records.now()))
+                        || (recordedIn != null && recordedIn.equals(records.now()) && !isBehind(recordedIn))
                         || rules.equals(ImpliedRules.ALL.get(table.name))
                 ? Optional.empty()
                 : Optional.of(new RecordCommit.Write(TablePolicies.TABLE, table.name, rules.encode()));
+    }
+
+    /** A full peer may not have applied its own declaration, and would then refuse the table's rows the reserve. */
+    private static boolean isBehind(ClusterRecords store) {
+        return store instanceof RecordCommits commits && commits.isBehind();
     }
 
     /** What to run once the result of {@link #missingPolicy} is stored. */
