@@ -87,7 +87,7 @@ class KeptContentTest {
     }
 
     @Test
-    void aDrainEndsTheUnpinsThatWaitForAnOfflineMember(SharedClusters shared) throws Exception {
+    void aRestartedMemberOfAMajorityErasesUnpinnedContentWhileAnotherIsOffline(SharedClusters shared) throws Exception {
         cluster = ContentCluster.of(shared.crdt(), folder);
         TestPeer a = cluster.peer(0);
         TestPeer b = cluster.peer(1);
@@ -100,24 +100,12 @@ class KeptContentTest {
         b.start();
         try {
             a.ctl("pin", "rm", "--no-status", erased.cid()).expectSuccess();
-            awaitReport(b.name() + " keeps withheld-unpin (1 pin, 50.0 kB)");
-            assertThat(cluster.hasCopy(b, erased)).isTrue();
-            // A peer that has just started may report for a moment that it is catching up.
-            cluster.await("ipfs kept names the drain and the offline peer", () -> {
-                String kept = a.ctl("ipfs", "kept").expectSuccess();
-                return kept.contains("To end it: ipfs-cluster-ctl peers drain " + c.name())
-                                && kept.contains(c.name() + " may keep unpinned content")
-                        ? ""
-                        : "it reports: " + kept;
-            });
-
-            a.ctl("peers", "drain", c.name()).expectSuccess();
             awaitErased(b, erased);
             assertThat(collect()).contains(c.name() + " may keep").doesNotContain("withheld-unpin");
             assertThat(cluster.hasCopy(b, wanted)).isTrue();
         } finally {
             c.start();
-            a.ctl("peers", "resume", c.id()).expectSuccess();
+
             cluster.awaitHealthy();
         }
         c.ctl("pin", "rm", "--no-status", wanted.cid()).expectSuccess();

@@ -83,6 +83,7 @@ public final class SimulatedRecordLog {
             }
         };
         coordinator = new RecordCoordinator(access, new Voters(self, parts, peer -> ""), parts, executors);
+        coordinator.memberConnected();
     }
 
     private void changed(List<RecordChange> changes) {

@@ -16,11 +16,11 @@ package org.pinion.consensus.crdt.records;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pinion.consensus.crdt.store.CrdtRows;
@@ -54,19 +54,23 @@ final class CatchUpState {
     private final Map<PeerId, Integer> pagesBeforeEnd = new ConcurrentHashMap<>();
 
     CatchUpState(Datastore store) {
-        load(store, RESYNC, (peer, empty) -> resyncs.put(PeerId.parse(peer), 0L));
-        load(store, INCOMPLETE, (table, empty) -> incomplete.add(table));
-        load(
-                store,
-                AHEAD,
-                (peer, position) -> ahead.put(PeerId.parse(peer), LogPosition.decode(ByteBuffer.wrap(position))));
+        for (String peer : load(store, RESYNC).keySet()) {
+            resyncs.put(PeerId.parse(peer), 0L);
+        }
+        incomplete.addAll(load(store, INCOMPLETE).keySet());
+        for (Map.Entry<String, byte[]> row : load(store, AHEAD).entrySet()) {
+            ahead.put(PeerId.parse(row.getKey()), LogPosition.decode(ByteBuffer.wrap(row.getValue())));
+        }
     }
 
-    private static void load(Datastore store, String name, BiConsumer<String, byte[]> reader) {
+    private static Map<String, byte[]> load(Datastore store, String name) {
         byte[] prefix = RecordLogRows.key(name);
-        CorruptDataException.skipIn(CrdtRows.scan(store, Space.META, prefix))
-                .forEach(row -> reader.accept(
-                        new String(CrdtRows.suffix(row.key(), prefix), StandardCharsets.US_ASCII), row.value()));
+        Map<String, byte[]> rows = new HashMap<>();
+        for (var row : CorruptDataException.skipIn(CrdtRows.scan(store, Space.META, prefix))
+                .take(Integer.MAX_VALUE)) {
+            rows.put(new String(CrdtRows.suffix(row.key(), prefix), StandardCharsets.US_ASCII), row.value());
+        }
+        return rows;
     }
 
     /**

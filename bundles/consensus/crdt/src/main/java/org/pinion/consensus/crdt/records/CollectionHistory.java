@@ -53,8 +53,8 @@ final class CollectionHistory {
     CollectionHistory(Datastore store, RecordLogRows rows) {
         load(store, "seen/", seen);
         load(store, "stable/", stable);
-        stable.positions().forEach(seen::add);
-        rows.epochs().ends().forEach(seen::add);
+        seen.addAll(stable.positions());
+        seen.addAll(rows.epochs().ends());
         limits = readLimits(store, rows.lastSequence());
         lastGarbage = hasTombstones(store) ? rows.lastSequence() : 0;
     }
@@ -122,7 +122,7 @@ final class CollectionHistory {
     void stageStable(LogBatch batch, VersionVector vector, long collectedThrough, long highestClock) {
         List<LogPosition> positions = vector.positions();
         stage(batch, "stable/", stable, positions);
-        batch.afterWrite(() -> positions.forEach(seen::add));
+        batch.afterWrite(() -> seen.addAll(positions));
         batch.requireDurability();
         stage(
                 batch,

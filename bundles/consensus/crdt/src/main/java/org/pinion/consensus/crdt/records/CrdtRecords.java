@@ -215,7 +215,7 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
                     new RecordSession(lane, log, now.trust(), now.cluster().name(), executors::nanoTime, () -> joined),
                     host,
                     feed,
-                    coordinator::logChanged);
+                    coordinator);
             used = now;
         } catch (RuntimeException e) {
             openFailure = "the cluster records cannot be opened: "

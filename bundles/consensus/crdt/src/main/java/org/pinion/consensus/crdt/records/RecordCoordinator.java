@@ -28,6 +28,7 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordReader;
+import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.query.Queries;
 
 /** Everything that the records do with other members beyond following their logs: majorities, remote reads and collection. Thread-safe. */
@@ -36,30 +37,50 @@ final class RecordCoordinator {
 
     private final LogAccess log;
     private final Voters voters;
-    private final RecordMajority majority;
-    private final RemoteRecordReads remoteReads;
-    private final TombstoneCollector collector;
-    private final RecordResync resync;
+    private final Parts parts;
+    private final Executors executors;
 
-    /** Serves the other members until the parts are closed. */
+    /** A peer that is alone and writes no record needs none of these. */
+    private final Dormant<Services> services = new Dormant<>(this::serve);
+
+    private record Services(
+            RecordMajority majority,
+            RemoteRecordReads remoteReads,
+            TombstoneCollector collector,
+            RecordResync resync) {}
+
+    /** Works until the parts are closed. */
     RecordCoordinator(LogAccess log, Voters voters, Parts parts, Executors executors) {
         this.log = log;
         this.voters = voters;
+        this.parts = parts;
+        this.executors = executors;
+    }
+
+    private Services serve() {
         Queries queries = new Queries(parts);
         Workers workers = executors.workers("records.overtaking", 1, MAX_OVERTAKING);
         parts.untilClosed(workers::close);
-        majority = new RecordMajority(log, voters, queries, workers);
-        remoteReads = new RemoteRecordReads(log, voters, queries);
-        collector = new TombstoneCollector(log, voters, majority, parts, executors);
-        resync = new RecordResync(log, voters, majority, parts, executors);
+        RecordMajority majority = new RecordMajority(log, voters, queries, workers);
+        Services started = new Services(
+                majority,
+                new RemoteRecordReads(log, voters, queries),
+                new TombstoneCollector(log, voters, majority, parts, executors),
+                new RecordResync(log, voters, majority, parts, executors));
         majority.serve();
-        remoteReads.serve();
-        collector.serve();
-        resync.serve();
+        started.remoteReads.serve();
+        started.collector.serve();
+        started.resync.serve();
+        return started;
+    }
+
+    /** Begins to answer the queries of other members. Call it when one is connected. Never blocks. */
+    void memberConnected() {
+        var unused = services.get();
     }
 
     RecordMajority majority() {
-        return majority;
+        return services.get().majority;
     }
 
     Voters voters() {
@@ -68,14 +89,19 @@ final class RecordCoordinator {
 
     /** Call it after the log was opened, written or merged. Never blocks. */
     void logChanged() {
-        collector.logChanged();
-        resync.logChanged();
+        RecordLog open = log.now();
+        if (open != null
+                && (open.storage().history().hasGarbage()
+                        || !open.storage().catchUp().resyncSources().isEmpty())) {
+            services.get().collector.logChanged();
+            services.get().resync.logChanged();
+        }
     }
 
     /** As {@link org.pinion.spi.records.RecordCommits#barrier}. Members of release 0.3.0 serve no remote reads, so a peer that is behind then waits for their logs. */
     CompletionStage<RecordReader> barrier(RecordReader local) {
         Supplier<CompletionStage<RecordReader>> caughtUp =
-                () -> majority.catchUp().thenApply(done -> local);
+                () -> majority().catchUp().thenApply(done -> local);
         if (needsRemoteReads()) {
             return openRemoteReads().exceptionallyCompose(noMajority -> caughtUp.get());
         }
@@ -86,7 +112,7 @@ final class RecordCoordinator {
     }
 
     private CompletionStage<RecordReader> openRemoteReads() {
-        return CompletableFuture.completedFuture(remoteReads).thenCompose(RemoteRecordReads::open);
+        return CompletableFuture.completedFuture(services.get().remoteReads).thenCompose(RemoteRecordReads::open);
     }
 
     private boolean needsRemoteReads() {
@@ -129,10 +155,12 @@ final class RecordCoordinator {
     /** Why this peer cannot resynchronize; null if it can. */
     @Nullable
     String resyncFailure() {
-        return resync.failure();
+        Services started = services.ifBuilt().orElse(null);
+        return started == null ? null : started.resync.failure();
     }
 
     List<Problem> problems() {
-        return collector.problems();
+        Services started = services.ifBuilt().orElse(null);
+        return started == null ? List.of() : started.collector.problems();
     }
 }

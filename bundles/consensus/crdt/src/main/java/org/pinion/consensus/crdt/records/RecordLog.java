@@ -163,7 +163,7 @@ final class RecordLog {
     /** A dot stands for all earlier ones of its epoch, and those may lie anywhere in the log, so it counts only at the end. */
     private void stageSeen(LogBatch batch, PeerId source, RecordProtocol.Page page) {
         VersionVector seen = new VersionVector();
-        seenSinceEnd.getOrDefault(source, seen).positions().forEach(seen::add);
+        seen.addAll(seenSinceEnd.getOrDefault(source, seen).positions());
         page.entries().forEach(entry -> seen.add(entry.dot()));
         if (page.isLast()) {
             seen.add(page.position());

@@ -101,13 +101,14 @@ final class RecordLogRows {
 
     /** Imported rows are as old as their export, so that those deleted since are recognized. A withdrawal is never given up for that. */
     private long logAll(Cursor<RecordChange> changes, @Nullable LogPosition imported, long after) {
-        RecordPolicies policies = new RecordPolicies(store);
+        RecordPolicies policies = imported == null ? null : new RecordPolicies(store);
         long last = after;
         try (changes) {
             WriteBatch batch = new WriteBatch(Purpose.RECORDS);
             for (RecordChange change = changes.next(); change != null; change = changes.next()) {
                 last++;
-                LogPosition dot = imported == null || policies.isWithdrawal(change) ? ownDot(last) : imported;
+                LogPosition dot =
+                        imported == null || policies == null || policies.isWithdrawal(change) ? ownDot(last) : imported;
                 stage(batch, LogEntry.single(change, null).withDot(dot), last);
                 if (batch.bytes() >= BATCH_BYTES) {
                     store.write(batch, Durability.LATER);

@@ -35,7 +35,7 @@ final class RecordReplica {
     private final RecordSession session;
     private final Host host;
     private final RecordFeed feed;
-    private final Runnable onLogChange;
+    private final RecordCoordinator coordinator;
     private final RecordSender sender;
     private final RecordReceiver receiver;
     private final Registration hostEvents;
@@ -43,9 +43,8 @@ final class RecordReplica {
     private Cancellable timer = () -> {};
     private boolean closed;
 
-    /** {@code onLogChange} runs after each write or merge. */
-    RecordReplica(RecordSession session, Host host, RecordFeed feed, Runnable onLogChange) {
-        this.onLogChange = onLogChange;
+    RecordReplica(RecordSession session, Host host, RecordFeed feed, RecordCoordinator coordinator) {
+        this.coordinator = coordinator;
         this.session = session;
         this.host = host;
         this.feed = feed;
@@ -98,16 +97,17 @@ final class RecordReplica {
         }
         session.log().settle(this::changed);
         if (receiver.maintain()) {
+            coordinator.memberConnected();
             timer = session.lane().schedule(MAINTENANCE_INTERVAL, this::maintainSoon);
         }
         sender.answerWaiting();
-        onLogChange.run();
+        coordinator.logChanged();
     }
 
     /** Sends new entries of the log to the peers that wait for them, and reports the changes that have taken effect. */
     void changed(List<RecordChange> changes) {
         sender.answerWaiting();
-        onLogChange.run();
+        coordinator.logChanged();
         if (!changes.isEmpty()) {
             feed.changed(changes);
             if (changes.stream().anyMatch(change -> TrustRecord.dependsOn(change.table()))) {

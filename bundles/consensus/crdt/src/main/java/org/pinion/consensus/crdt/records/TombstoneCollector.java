@@ -133,7 +133,7 @@ final class TombstoneCollector {
                 obstacles = askAll(members, member -> addSeen(member.peer(), seen));
             }
             if (obstacles.isEmpty()) {
-                seenIfSettled().positions().forEach(seen::add);
+                seen.addAll(seenIfSettled().positions());
                 // The vector is complete before the logs are merged, so this peer then has every change in it.
                 obstacles = askAll(members, member -> exchangeLogs(member.peer()));
             }

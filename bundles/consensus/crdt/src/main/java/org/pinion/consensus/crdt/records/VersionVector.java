@@ -36,6 +36,12 @@ final class VersionVector {
         }
     }
 
+    void addAll(Iterable<LogPosition> dots) {
+        for (LogPosition dot : dots) {
+            add(dot);
+        }
+    }
+
     List<LogPosition> positions() {
         return sequences.entrySet().stream()
                 .map(epoch -> new LogPosition(epoch.getKey(), epoch.getValue()))
