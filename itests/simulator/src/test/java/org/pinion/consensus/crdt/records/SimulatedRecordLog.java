@@ -83,7 +83,7 @@ public final class SimulatedRecordLog {
             }
         };
         coordinator = new RecordCoordinator(access, new Voters(self, parts, peer -> ""), parts, executors);
-        coordinator.memberConnected();
+        coordinator.peerConnected();
     }
 
     private void changed(List<RecordChange> changes) {

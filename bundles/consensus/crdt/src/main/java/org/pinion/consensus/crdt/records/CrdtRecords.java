@@ -37,6 +37,8 @@ import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
+import org.pinion.libp2p.api.HostListener;
+import org.pinion.libp2p.api.Registration;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ClusterConfig;
@@ -143,11 +145,27 @@ public final class CrdtRecords extends StoredRecords implements RecordSync, Prob
         agreement = parts.of(MemberAgreement.class);
         coordinator =
                 new RecordCoordinator(new OpenLog(), new Voters(host.id(), parts, this::agentOf), parts, executors);
+        serveOnceConnected();
         Part<JoinState> join = parts.of(JoinState.class);
         join.listen(() -> awaitJoin(join.now()));
         awaitJoin(join.now());
         parts.listen(() -> lane.executeAlways(this::open));
         lane.executeAlways(this::open);
+    }
+
+    /** The queries have to be served before the other peer has learned that this one is a member. */
+    private void serveOnceConnected() {
+        Runnable serve = coordinator::peerConnected;
+        Registration events = host.listen(new HostListener() {
+            @Override
+            public void peerConnected(PeerId peer) {
+                lane.executeAlways(serve);
+            }
+        });
+        parts.untilClosed(events::close);
+        if (!host.connections().isEmpty()) {
+            serve.run();
+        }
     }
 
     private void awaitJoin(@Nullable JoinState state) {

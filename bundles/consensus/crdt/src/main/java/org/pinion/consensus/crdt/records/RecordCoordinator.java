@@ -74,8 +74,8 @@ final class RecordCoordinator {
         return started;
     }
 
-    /** Begins to answer the queries of other members. Call it when one is connected. Never blocks. */
-    void memberConnected() {
+    /** Begins to answer the queries of other members. Call it when any peer is connected. Never blocks. */
+    void peerConnected() {
         var unused = services.get();
     }
 

@@ -97,7 +97,7 @@ final class RecordReplica {
         }
         session.log().settle(this::changed);
         if (receiver.maintain()) {
-            coordinator.memberConnected();
+
             timer = session.lane().schedule(MAINTENANCE_INTERVAL, this::maintainSoon);
         }
         sender.answerWaiting();
