@@ -104,6 +104,11 @@ final class SelfHealingScenario {
         assertThat(follow(PEERS, "Take a peer out", leaving).get(0)).contains("safe to remove");
         leaving.kill();
         cluster.discard(leaving);
+        // A scrub fails for a peer that counts as online and does not answer.
+        cluster.await("the ping of the stopped peer has expired", () -> {
+            String pings = cluster.peer(0).get("/monitor/metrics/ping").body();
+            return pings.contains("\"peer\":\"" + leaving.id()) ? pings : "";
+        });
         for (Content content : contents) {
             assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
         }
