@@ -18,10 +18,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.ClusterException;
@@ -105,6 +107,27 @@ class ControllingPeerTest extends RepairFixture {
         });
         cluster.run(Duration.ofMinutes(2));
         assertThat(controllers()).containsOnly(1);
+    }
+
+    @Test
+    void aPeerThatWasRefusedOnlyUntilItsAdmissionTakesControlAgain() {
+        startWithPinsOnTheLastPeer();
+        AtomicBoolean isAdmitted = new AtomicBoolean();
+        SimulatedPeer first = cluster.peer(0);
+        ReplicaMover mover = first.get(ReplicaMover.class);
+        first.override(ReplicaMover.class, "failedCopies", arguments -> {
+            if (!isAdmitted.get()) {
+                throw new ClusterException(ErrorCode.FORBIDDEN, arguments[0] + " does not trust this peer");
+            }
+            return mover.failedCopies((PeerId) arguments[0]);
+        });
+        cluster.runUntil(Duration.ofMinutes(2), () -> controllers().get(0) == 1);
+
+        isAdmitted.set(true);
+        cluster.peer(3).kill();
+
+        cluster.runUntil(Duration.ofMinutes(2), this::isHealed);
+        assertThat(controllers()).containsOnly(0);
     }
 
     @Test

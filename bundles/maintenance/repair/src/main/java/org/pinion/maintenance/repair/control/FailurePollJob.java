@@ -41,6 +41,8 @@ final class FailurePollJob {
     private static final int PAGE = WorkQueue.MAX_QUEUED / 2;
     private static final Next NEXT_PAGE = Next.after(Duration.ofSeconds(1));
 
+    private static final Next RETRY_AFTER_REFUSAL = Next.after(Duration.ofSeconds(10));
+
     private final RepairParts parts;
     private final RepairJobs controller;
     private final ClusterWatch watch;
@@ -66,6 +68,27 @@ final class FailurePollJob {
     }
 
     private Next poll(JobRun run) {
+        if (watch.isRefusedByDeputy()) {
+            askDeputyAgain(run);
+        }
+        Next next = pollHolders(run);
+        return watch.isRefusedByDeputy() ? next.orSooner(RETRY_AFTER_REFUSAL) : next;
+    }
+
+    /** A refusal may only mean that the deputy had not admitted this peer yet. Once it has, each would leave the control to the other. */
+    private void askDeputyAgain(JobRun run) {
+        watch.deputy().ifPresent(deputy -> {
+            try {
+                page(deputy, 0);
+                watch.acceptedByDeputy();
+                controller.reconsider();
+            } catch (ClusterException e) {
+                run.progress(parts.name(deputy) + " does not accept this peer: " + e.getMessage());
+            }
+        });
+    }
+
+    private Next pollHolders(JobRun run) {
         ControllerStatus status = controller.status();
         if (!status.cluster().isControlledBy(parts.self) || status.scanning()) {
             due.clear();

@@ -229,8 +229,18 @@ public final class ClusterWatch {
         distrustEndNanos = parts.executors.nanoTime() + MIN_PATIENCE.toNanos();
     }
 
+    /** Notes that the deputy trusts this peer, and therefore leaves the control to it. Any thread. */
+    public void acceptedByDeputy() {
+        distrustEndNanos = parts.executors.nanoTime();
+    }
+
+    /** Whether this peer ranks itself last, because the deputy has refused it. Any thread. */
+    public boolean isRefusedByDeputy() {
+        return parts.executors.nanoTime() - distrustEndNanos < 0;
+    }
+
     private boolean isDistrusted(PeerNames.Member member) {
-        return member.peer().equals(parts.self) && parts.executors.nanoTime() - distrustEndNanos < 0;
+        return member.peer().equals(parts.self) && isRefusedByDeputy();
     }
 
     /** What was left of the grace period of each offline peer at the last snapshot. */
