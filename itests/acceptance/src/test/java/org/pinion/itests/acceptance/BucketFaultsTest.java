@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -196,6 +197,30 @@ class BucketFaultsTest {
             }
 
             assertThat(waiting).extracting(CompletableFuture::join).isSubsetOf(403, 503);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
+    void concurrentUploadsAtOnePeerKeepToTheQuota(String consensus) {
+        try (BucketPeers peers = start(1, consensus)) {
+            peers.peer(0).ctl("quotas", "set", "ada", "--bytes", "20MB").expectSuccess();
+            for (int round = 0; round < 4; round++) {
+                List<CompletableFuture<Void>> uploads = IntStream.range(0, 12)
+                        .mapToObj(number -> Character.toString('a' + number))
+                        .map(name -> CompletableFuture.runAsync(
+                                () -> peers.put(0, name, name.repeat(4_500_000)), task -> new Thread(task).start()))
+                        .toList();
+                long accepted = uploads.stream()
+                        .filter(upload -> upload.handle((done, refused) -> refused == null)
+                                .join())
+                        .count();
+
+                assertThat(accepted).isBetween(1L, 4L);
+                Set<String> stored = peers.objects(0).keySet();
+                assertThat(stored).hasSize((int) accepted);
+                stored.forEach(name -> peers.delete(0, name));
+            }
         }
     }
 
