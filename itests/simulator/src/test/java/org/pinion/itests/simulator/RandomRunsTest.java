@@ -30,6 +30,12 @@ class RandomRunsTest {
 
     @Test
     @Tag("slow")
+    void aRemovalByAPeerThatOnlyTheRemovedOneHasAdmittedIsNotRevertedAgainAndAgain() {
+        SeedRange.check(LongStream.of(2246));
+    }
+
+    @Test
+    @Tag("slow")
     void theSameHoldsForTheRemainingSeeds() {
         SeedRange.check(LongStream.range(END_OF_QUICK, END).parallel());
     }

@@ -13,12 +13,15 @@
  */
 package org.pinion.consensus.crdt.records;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.crdt.records.LogBatch.Version;
 import org.pinion.consensus.crdt.records.ProvisionalRecords.Mark;
@@ -47,18 +50,34 @@ final class ProvisionalRecordResolver {
 
     /** {@code reverted} receives the changes that took effect. */
     void revertRemovedOrigins(Consumer<List<RecordChange>> reverted) {
-        Set<PeerId> origins = voidOrigins();
-        finish(origins, entry -> false, this::revert, changes -> {
-            LOG.warn("reverted {} changes of cluster records that {} made after a removal", changes.size(), origins);
-            reverted.accept(changes);
-        });
+        Set<PeerId> removed =
+                new HashSet<>(Removals.read(storage.store()).accepted().keySet());
+        removed.retainAll(provisional.origins());
+        Set<PeerId> origins = withAdmitted(removed);
+        Map<PeerId, Set<PeerId>> ownRemovers = new HashMap<>();
+        removed.forEach(peer -> ownRemovers.put(peer, voidOnlyThrough(peer, removed)));
+        finish(
+                origins,
+                entry -> false,
+                (batch, entries) -> {
+                    Map<Boolean, List<Logged>> standing = entries.stream()
+                            .collect(Collectors.partitioningBy(
+                                    logged -> removesOwnAdmitter(logged.entry(), ownRemovers)));
+                    confirm(batch, standing.getOrDefault(true, List.of()));
+                    revert(batch, standing.getOrDefault(false, List.of()));
+                },
+                changes -> {
+                    LOG.warn(
+                            "reverted {} changes of cluster records that {} made after a removal",
+                            changes.size(),
+                            origins);
+                    reverted.accept(changes);
+                });
     }
 
-    /** The origins that were removed, and the peers that only those have admitted. */
-    private Set<PeerId> voidOrigins() {
-        Set<PeerId> origins =
-                new HashSet<>(Removals.read(storage.store()).accepted().keySet());
-        origins.retainAll(provisional.origins());
+    /** Some removed origins, and the peers that only those have admitted. */
+    private Set<PeerId> withAdmitted(Set<PeerId> removed) {
+        Set<PeerId> origins = new HashSet<>(removed);
         for (boolean grown = !origins.isEmpty(); grown; ) {
             grown = false;
             for (PeerId peer : provisional.origins()) {
@@ -67,6 +86,30 @@ final class ProvisionalRecordResolver {
             }
         }
         return origins;
+    }
+
+    /** The other origins whose changes are reverted for no reason but the removal of one peer. */
+    private Set<PeerId> voidOnlyThrough(PeerId peer, Set<PeerId> removed) {
+        Set<PeerId> others = new HashSet<>(removed);
+        others.remove(peer);
+        Set<PeerId> origins = withAdmitted(Set.of(peer));
+        origins.remove(peer);
+        origins.removeAll(withAdmitted(others));
+        return origins;
+    }
+
+    /** Such a removal stands. Reverted, it would admit its author again, whose log has the removal, and so on for ever. */
+    private static boolean removesOwnAdmitter(LogEntry entry, Map<PeerId, Set<PeerId>> ownRemovers) {
+        RecordChange change = entry.change();
+        PeerId origin = entry.origin();
+        return origin != null
+                && change.table().equals(TrustRecord.REMOVALS_TABLE)
+                && change.value() != null
+                && TrustRecord.ofRemoval(change.key())
+                        .filter(removal -> ownRemovers
+                                .getOrDefault(removal.peer(), Set.of())
+                                .contains(origin))
+                        .isPresent();
     }
 
     /** A reverted change may have won over one of another peer, so all logs are read again. */
