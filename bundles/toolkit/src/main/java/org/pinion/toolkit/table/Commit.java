@@ -91,7 +91,7 @@ public final class Commit {
      * Commits, and blocks until the outcome is known and the views of the tables show what this peer has.
      *
      * @throws IllegalArgumentException if it is empty or beyond a limit
-     * @throws ClusterException as {@link RecordCommits#commit} fails, or {@code TIMEOUT} after 30 s, when it may still take effect
+     * @throws org.pinion.spi.ClusterException as {@link RecordCommits#commit} fails, or {@code TIMEOUT} after 30 s, when it may still take effect
      */
     public Outcome commit(Durability durability) {
         Outcome outcome = Waits.await(
