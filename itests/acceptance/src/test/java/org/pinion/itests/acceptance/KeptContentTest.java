@@ -49,13 +49,6 @@ class KeptContentTest {
         return result.err();
     }
 
-    private void awaitReport(String text) {
-        cluster.await("ipfs gc reports " + text, () -> {
-            String report = collect();
-            return report.contains(text) ? "" : "it reports: " + report;
-        });
-    }
-
     private void awaitErased(TestPeer peer, ContentCluster.Content content) {
         cluster.await(peer.name() + " has erased " + content, () -> {
             String report = collect();
