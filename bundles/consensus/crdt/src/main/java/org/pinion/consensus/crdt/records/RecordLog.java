@@ -252,6 +252,11 @@ final class RecordLog {
         return !storage.provisional().origins().isEmpty();
     }
 
+    /** Whether this peer has yet to resynchronize with a trusted one, and so may still have deleted records. Thread-safe. */
+    boolean hasUncheckedRecords() {
+        return storage.catchUp().resyncSources().stream().anyMatch(trust.policy()::isTrusted);
+    }
+
     /** The parts of it say which of their methods are thread-safe. */
     LogStorage storage() {
         return storage;

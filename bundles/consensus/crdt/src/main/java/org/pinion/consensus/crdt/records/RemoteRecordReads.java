@@ -80,18 +80,13 @@ final class RemoteRecordReads {
     void serve() {
         queries.answer(READ, (sender, request) -> {
             RecordLog own = log.joined();
-            if (hasUncheckedRecords(own)
+            if (own.hasUncheckedRecords()
                     || (request.position != null && own.skipsDeletions(request.position))
                     || !Collections.disjoint(own.storage().provisional().origins(), request.removed)) {
                 throw resynchronizing();
             }
             return readHere(own, request.range, own.positionIn(sender));
         });
-    }
-
-    private static boolean hasUncheckedRecords(RecordLog own) {
-        return own.storage().catchUp().resyncSources().stream()
-                .anyMatch(own.trust().policy()::isTrusted);
     }
 
     private static ClusterException resynchronizing() {
@@ -108,7 +103,7 @@ final class RemoteRecordReads {
 
     /** Finds a majority, and returns a reader that keeps to it: another one could have other parts of a commit that is still spreading. */
     CompletionStage<RecordReader> open() {
-        boolean usesOwnRows = !hasUncheckedRecords(log.joined());
+        boolean usesOwnRows = !log.joined().hasUncheckedRecords();
         List<PeerId> responders = new CopyOnWriteArrayList<>();
         List<Map.Entry<String, CompletionStage<?>>> responses = new ArrayList<>();
         responses.add(Map.entry(

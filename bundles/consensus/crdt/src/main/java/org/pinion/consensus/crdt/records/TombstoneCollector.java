@@ -99,8 +99,7 @@ final class TombstoneCollector {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE, "it has not heard all members agree on the removed peers");
         }
-        if (own.storage().catchUp().resyncSources().stream()
-                .anyMatch(own.trust().policy()::isTrusted)) {
+        if (own.hasUncheckedRecords()) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "it is still resynchronizing its records");
         }
         return own.storage().history().seen();
