@@ -23,7 +23,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 
 /**
- * Decides when an owner without its version is no longer a running write. It measures by the monotonic clock, so a restart begins anew. For one
+ * Decides when an owner without its version is no longer a running write. It measures by the monotonic clock, so a restart resets the wait. For one
  * thread; blocks.
  */
 final class OrphanWatch {

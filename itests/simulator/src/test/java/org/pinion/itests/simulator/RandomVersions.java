@@ -168,7 +168,7 @@ final class RandomVersions {
         return new Run(owner, cid, command, endable);
     }
 
-    /** A name whose versions have all been unpinned begins anew, with one version. */
+    /** A name whose versions have all been unpinned starts a new history, with one version. */
     private void forgetChoiceIfEnded(String user) {
         if (!model.isBoundTo(owner -> isVersionOf(owner, user))) {
             names.get(user).minKeep = 1;

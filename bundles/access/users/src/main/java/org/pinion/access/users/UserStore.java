@@ -43,7 +43,7 @@ final class UserStore {
                     Map.of(TIME, time.truncatedTo(ChronoUnit.SECONDS).toString())),
             (key, value) -> Instant.parse(RecordFields.decode(value).getOrDefault(TIME, "")));
 
-    /** So long an expired token is listed, and its holder is told that it has expired. */
+    /** How long an expired token stays listed, and is refused as expired rather than unknown. */
     private static final Duration RETENTION = Duration.ofDays(30);
 
     /** By {@link Account#key}. Only the presence of a key counts. */

@@ -33,7 +33,7 @@ final class VersionReplay {
     VersionReplay(List<NameVersion> newestFirst, Map<String, VersionEnd> ends) {
         for (int i = newestFirst.size() - 1; i >= 0; i--) {
             NameVersion stored = newestFirst.get(i);
-            // A name whose versions have all been unpinned begins anew.
+            // A name whose versions have all been unpinned starts a new history.
             boolean continues = kept.stream()
                     .map(older -> ends.get(older.id()))
                     .anyMatch(end -> end == null || end.time().isAfter(stored.time()));
