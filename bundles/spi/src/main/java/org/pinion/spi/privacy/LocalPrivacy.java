@@ -23,6 +23,11 @@ public interface LocalPrivacy {
     /** The marks that apply now. Never blocks. */
     PrivacyMarks marks();
 
+    /** Who may get this peer's content: the strictest of its settings and its marks. Every API asks this. Never blocks. */
+    default Privacy ofContent() {
+        return configured().and(marks().required());
+    }
+
     /** What the settings, the policy and the environment ask for without the marks. Never blocks. */
     Privacy configured();
 

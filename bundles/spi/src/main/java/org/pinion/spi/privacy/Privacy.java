@@ -65,6 +65,11 @@ public record Privacy(boolean isPrivate, String swarm) {
         return swarm.isEmpty() ? "" : SWARM_PREFIX + swarm;
     }
 
+    /** Whether anybody may get the content, which is true neither of a private cluster nor of one with a swarm key. */
+    public boolean isPublic() {
+        return equals(PUBLIC);
+    }
+
     /** Whether a peer with this privacy gives some content to nobody who may not get it. */
     public boolean protects(Privacy content) {
         return isPrivate || (!content.isPrivate && (content.swarm.isEmpty() || content.swarm.equals(swarm)));
