@@ -85,6 +85,17 @@ public final class TestPeer implements AutoCloseable {
         return create(secret).useFreePorts(change);
     }
 
+    /** Moves every listener that {@code init} wrote to a free loopback port, and keeps all other settings. */
+    public TestPeer keepShippedSettings() {
+        hurried = true;
+        ObjectNode apis = configuration().withObject("/api");
+        apis.remove("restapi");
+        return useFreePorts(json -> {
+            json.withObject("/api").setAll(apis);
+            serveAllApis(json);
+        });
+    }
+
     private TestPeer create(String secret) {
         environment.put("CLUSTER_SECRET", secret);
         try {
