@@ -45,8 +45,8 @@ import org.pinion.itests.testkit.TestPeer;
 import org.pinion.spi.privacy.PrivacyMarks;
 
 /**
- * The peers of a cluster are replaced by a newer version, one after the other, while clients go on pinning. They keep their users,
- * requests, names and trash.
+ * The peers of a cluster are replaced while clients go on pinning: all together by a newer release, and one after the other by the
+ * same. They keep their users, requests, names and trash.
  */
 class UpgradeTest {
     /** The unpacked distribution of the last release. */
@@ -129,18 +129,14 @@ class UpgradeTest {
             cluster.start();
             TeamContent team = new TeamContent(peers);
             admin = team.admin();
-            String oldVersion = version(peers.get(0));
-            TestPeer first = peers.get(0);
-            upgradeWhileClientsPin(cluster, first);
-            if (!earlier.equals(Program.distribution())) {
-                assertThat(version(first)).isNotEqualTo(oldVersion);
-                assertThat(first.ctl("peers", "ls", "--enc=table").expectSuccess())
-                        .as("the list tells the upgraded peer from the others")
-                        .contains(oldVersion, version(first));
-                new MixedReleasesScenario(cluster, admin).check(peers.get(peers.size() - 1), first);
-            }
-            for (TestPeer peer : peers.subList(1, peers.size())) {
-                upgradeWhileClientsPin(cluster, peer);
+            if (earlier.equals(Program.distribution())) {
+                for (TestPeer peer : peers) {
+                    upgradeWhileClientsPin(cluster, List.of(peer));
+                }
+            } else {
+                String oldVersion = version(peers.get(0));
+                upgradeWhileClientsPin(cluster, peers);
+                assertThat(version(peers.get(0))).isNotEqualTo(oldVersion);
             }
 
             assertThat(refused).as("answers that no client would try again").isEmpty();
@@ -162,7 +158,7 @@ class UpgradeTest {
         }
     }
 
-    private void upgradeWhileClientsPin(TestCluster cluster, TestPeer peer) throws InterruptedException {
+    private void upgradeWhileClientsPin(TestCluster cluster, List<TestPeer> upgraded) throws InterruptedException {
         done.set(false);
         List<Thread> clients = IntStream.range(0, 3)
                 .mapToObj(client -> new Thread(() -> pin(cluster.peers(), client)))
@@ -170,10 +166,13 @@ class UpgradeTest {
         clients.forEach(Thread::start);
         try {
             awaitMorePins(cluster);
-            assertThat(peer.stop()).isZero();
-            awaitMorePins(cluster);
-            peer.of(Program.distribution()).start();
-            cluster.awaitAllPeersSeenBy(peer);
+            upgraded.forEach(peer -> assertThat(peer.stop()).isZero());
+            if (upgraded.size() < cluster.peers().size()) {
+                awaitMorePins(cluster);
+            }
+            upgraded.forEach(peer -> peer.of(Program.distribution()).startWithoutWaiting());
+            upgraded.forEach(TestPeer::awaitReady);
+            upgraded.forEach(cluster::awaitAllPeersSeenBy);
             awaitMorePins(cluster);
         } finally {
             done.set(true);

@@ -66,14 +66,14 @@ class ManualTest {
     }
 
     @Test
-    void onlyThePagesOfOlderReleasesAndStorageFormatsNameCommits() {
+    void onlyTheChangelogAndTheStorageFormatsNameCommits() {
         // Test data says which release wrote it.
         assertThat(ProjectFiles.PAGES.stream()
                         .filter(page -> !page.path().toString().contains("/src/test/"))
                         .flatMap(page ->
                                 COMMIT.matcher(page.text()).results().map(commit -> page + ": " + commit.group())))
                 .isNotEmpty()
-                .filteredOn(found -> !found.startsWith("docs/reference/older-releases.md"))
+                .filteredOn(found -> !found.startsWith("CHANGELOG.md"))
                 .filteredOn(found -> !found.startsWith("bundles/datastore/README.md"))
                 .isEmpty();
     }
