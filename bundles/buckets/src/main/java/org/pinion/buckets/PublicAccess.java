@@ -32,7 +32,6 @@ import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.privacy.LocalPrivacy;
-import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
 import org.pinion.spi.privacy.PublicBuckets;
 import org.pinion.toolkit.table.Commit;
@@ -88,7 +87,7 @@ record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<Au
     boolean isClusterPublic(BucketReader reader) {
         LocalPrivacy own = privacy.now();
         return own != null
-                && own.configured().equals(Privacy.PUBLIC)
+                && own.ofContent().isPublic()
                 && own.marks()
                         .adopting(PrivacyMarks.ofRecords(reader.privacy().keys(""))
                                 .live())

@@ -24,7 +24,6 @@ import org.pinion.spi.content.ContentUpload;
 import org.pinion.spi.content.ContentWriter;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.privacy.LocalPrivacy;
-import org.pinion.spi.privacy.Privacy;
 
 /** Stores the content of objects, so that the same bytes have the same CID through every API. Any thread; blocks. */
 public final class ObjectBlocks {
@@ -34,7 +33,7 @@ public final class ObjectBlocks {
 
     /** Throws {@code ACCESS_DENIED} in a public cluster, because the users of a bucket expect that nobody else can read it. */
     public static void requirePrivacy(LocalPrivacy peer) {
-        if (peer.configured().and(peer.marks().required()).equals(Privacy.PUBLIC)) {
+        if (peer.ofContent().isPublic()) {
             throw new BucketException(
                     BucketException.Reason.ACCESS_DENIED,
                     "this cluster is public, so anybody could fetch the objects from IPFS; make it private,"

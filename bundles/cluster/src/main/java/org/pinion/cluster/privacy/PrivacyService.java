@@ -108,8 +108,7 @@ public final class PrivacyService implements ClusterPrivacy {
 
     @Override
     public Privacy ofContent() {
-        LocalPrivacy own = local.get();
-        return own.configured().and(own.marks().required()).and(ofCluster);
+        return local.get().ofContent().and(ofCluster);
     }
 
     private MarkRules rules() {

@@ -31,6 +31,9 @@ import org.pinion.spi.part.Part;
 
 /** An API at further addresses, with their own settings. All else is forwarded to the API. Any thread. */
 public class ExtraListener implements HttpApi {
+    /** A listener adds this variable to a request of the gateway to limit it to what the cluster pins, whatever the gateway's scope is. */
+    public static final String PINNED_ONLY = "pinned-only";
+
     private final HttpApi api;
     private final String suffix;
     private final Supplier<HttpSettings> settings;

@@ -32,9 +32,4 @@ record PublishedClusterConfig(
         boolean acceptsPlugins,
         JoinSettings joining,
         boolean configuresAuthenticator)
-        implements ClusterConfig {
-    @Override
-    public boolean isPrivate() {
-        return privacy.isPrivate();
-    }
-}
+        implements ClusterConfig {}

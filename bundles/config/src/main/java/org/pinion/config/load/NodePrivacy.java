@@ -24,13 +24,13 @@ import org.pinion.spi.config.ConfigFiles.Store;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
 
-/** Checks the settings that decide who can get content, and passes them to the components that enforce them. */
+/** Checks the settings that decide who can get content, and passes them to the embedded node. */
 final class NodePrivacy {
     private static final String EMBEDDED = "ipfs_connector.embedded";
 
     private NodePrivacy() {}
 
-    /** The flags are component properties, so that a component cannot start without knowing them. */
+    /** The flags are component properties, so that the node cannot start without knowing them. */
     static void apply(LoadedConfig loaded, Map<String, ActiveSection> active, Optional<Store> store) {
         PeerMarks marks = loaded.settleMarks(inherited -> derive(loaded, store, inherited));
         // The swarm key of a Kubo daemon is not known, so only the mark of a private cluster is held against it.
@@ -42,7 +42,7 @@ final class NodePrivacy {
         }
         for (Map.Entry<String, ActiveSection> section : active.entrySet()) {
             String label = section.getValue().label();
-            if (isPrivate && (label.equals(EMBEDDED) || label.equals("api.gateway"))) {
+            if (isPrivate && label.equals(EMBEDDED)) {
                 section.setValue(section.getValue().withFlag(ClusterConfig.PRIVATE_PROPERTY));
             }
             if (label.equals(EMBEDDED)

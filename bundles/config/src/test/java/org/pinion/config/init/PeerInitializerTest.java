@@ -434,7 +434,7 @@ class PeerInitializerTest {
         assertThat(load(Map.of()).selection().active().values())
                 .filteredOn(section -> section.properties().containsKey(ClusterConfig.PRIVATE_PROPERTY))
                 .extracting(ActiveSection::label)
-                .containsExactlyInAnyOrder("ipfs_connector.embedded", "api.gateway");
+                .containsExactly("ipfs_connector.embedded");
         assertThat(load(Map.of("CLUSTER_SECRET", "")).faults())
                 .singleElement()
                 .asString()

@@ -19,7 +19,7 @@ import org.pinion.spi.privacy.Privacy;
 /** The cluster section of this peer. Registered as a service; replaced by a new one when the section changes. */
 @ProviderType
 public interface ClusterConfig {
-    /** The component property that is true in the sections of the embedded node and the gateway while the cluster {@link #isPrivate}. */
+    /** The component property that is true in the section of the embedded node while content may go only to trusted peers. */
     String PRIVATE_PROPERTY = "pinion.private";
 
     /** The component property that is true in the section of the embedded node if {@link Secrets} has its {@code swarm_key}. */
@@ -33,14 +33,12 @@ public interface ClusterConfig {
         return BackupSettings.NONE;
     }
 
-    /** Whether content may go only to trusted peers. */
-    default boolean isPrivate() {
-        return false;
-    }
-
-    /** Who gets this peer's content, by its settings and its privacy marks. The swarm key of a Kubo daemon is not known. */
+    /**
+     * What this peer's node enforces, and the peer announces to the others. The swarm key of a Kubo daemon is not known. An API asks
+     * {@link org.pinion.spi.privacy.LocalPrivacy#ofContent} instead.
+     */
     default Privacy privacy() {
-        return isPrivate() ? Privacy.PRIVATE : Privacy.PUBLIC;
+        return Privacy.PUBLIC;
     }
 
     /** Whether this peer relays for others while it is publicly reachable. */

@@ -17,8 +17,6 @@ import java.util.List;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.Parameter;
-import org.pinion.spi.privacy.LocalPrivacy;
-import org.pinion.spi.privacy.Privacy;
 
 /** Creates the access keys of the S3 API for {@code s3 setup}, which exists also while that API is not installed. Any thread; blocks. */
 public interface AccessKeyIssuer {
@@ -60,9 +58,4 @@ public interface AccessKeyIssuer {
 
     /** Creates the key that the {@link #PARAMETERS} of a call describe, and names it as the call's target in the audit log. */
     Issued issue(EndpointCall call);
-
-    /** Whether content is confined to the members or to a private IPFS network, so that objects need no {@code allow_public}. */
-    static boolean isPrivate(LocalPrivacy peer) {
-        return !peer.configured().and(peer.marks().required()).equals(Privacy.PUBLIC);
-    }
 }

@@ -83,7 +83,9 @@ class DagStreamsTest {
         peer = single.reset(json -> {
             ObjectNode api = (ObjectNode) json.get("api");
             api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + RPC);
-            api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + GATEWAY);
+            api.putObject("gateway")
+                    .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + GATEWAY)
+                    .put("scope", "all");
         });
         Cid leaf = put("raw", new byte[LEAF_BYTES]);
         incomplete = node(number(1, 1), List.of(link(leaf, "a"), link(MISSING, "b")));

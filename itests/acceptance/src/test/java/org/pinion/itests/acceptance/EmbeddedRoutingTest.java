@@ -89,7 +89,9 @@ class EmbeddedRoutingTest {
                 .init(TestCluster.SECRET, json -> {
                     ObjectNode api = (ObjectNode) json.get("api");
                     api.putObject("kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + ports.rpc());
-                    api.putObject("gateway").put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + ports.gateway());
+                    api.putObject("gateway")
+                            .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + ports.gateway())
+                            .put("scope", "all");
                     json.withObject("/consensus/crdt").putArray("trusted_peers");
                     ArrayNode bootstrap =
                             json.withObject("/ipfs_connector/embedded").putArray("routing_bootstrap");

@@ -45,12 +45,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The listeners of remote access on real peers, as a client that trusts only the cluster's authority sees them. */
 abstract class RemoteAccessCases {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String UNPINNED = "/ipfs/bafkqablsmvwgc6i";
 
     private final List<TestPeer> peers;
     private final TestPeer first;
@@ -192,7 +194,12 @@ abstract class RemoteAccessCases {
             assertThat(send(client, "GET", member.at("/urls/gateway").asText() + "/ipfs/" + cid)
                             .body())
                     .isEqualTo("from afar");
+            // The members' own gateways have the scope all, in which they serve this block that nobody has pinned.
+            assertThat(send(client, "GET", member.at("/urls/gateway").asText() + UNPINNED)
+                            .statusCode())
+                    .isEqualTo(404);
         }
+        assertThat(Rest.send("GET", first.port("gateway"), UNPINNED).body()).isEqualTo("relay");
         String url = opened.path("url").asText();
         Map<String, String> laptop =
                 Map.of("PINION_CONTEXTS", folder.resolve("contexts.json").toString());

@@ -51,7 +51,8 @@ abstract class NamesWithKuboCases {
                 .init("", json -> {
                     json.withObject("/api/kuborpc").put("listen_multiaddress", ours);
                     json.withObject("/api/gateway")
-                            .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort);
+                            .put("http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + gatewayPort)
+                            .put("scope", "all");
                     json.withObject("/ipfs_connector/embedded").putArray("routing_bootstrap");
                     json.withObject("/ipfs_connector/embedded").putArray("routing_endpoints");
                     change.accept(json);

@@ -108,16 +108,11 @@ class RemoteMembersTest {
     }
 
     @Test
-    void aPublicGatewayNeedsAConfirmationAndIsNamedAsSuch() {
+    void aPublicGatewayIsNamedAsSuch() {
         start(Mode.CRDT, 1);
         RemoteCluster.addApi(cluster.peer(0), "gateway");
 
-        assertThatThrownBy(() -> open(0, "ask=true")).hasMessageContaining("anybody who reaches a gateway's port");
-        remote.pass();
-        assertThat(remote.listeners(0)).isEmpty();
-
-        assertThat(open(0)).containsPattern("8443 +for anybody").contains("Warning: the cluster is public");
-        assertThat(open(0, "ask=true")).as("it is open already").contains("for anybody");
+        assertThat(open(0, "ask=true")).containsPattern("8443 +pinned content for anybody");
     }
 
     @ParameterizedTest

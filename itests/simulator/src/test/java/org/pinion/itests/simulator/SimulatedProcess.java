@@ -183,11 +183,6 @@ public final class SimulatedProcess {
             }
 
             @Override
-            public boolean isPrivate() {
-                return privacy().isPrivate();
-            }
-
-            @Override
             public Privacy privacy() {
                 return config.published();
             }

@@ -53,6 +53,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.itests.testkit.fakes.Stubs;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -75,6 +76,8 @@ import org.pinion.spi.ipfsnode.NodePins;
 import org.pinion.spi.names.IpnsRouting;
 import org.pinion.spi.names.IpnsTransport;
 import org.pinion.spi.names.NameResolver;
+import org.pinion.spi.privacy.LocalPrivacy;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.PinChanges;
 import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
@@ -116,6 +119,7 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
     private String dnsServer = "/ip4/127.0.0.1/udp/" + TestPeer.freePort();
 
     private final TestServices services = new TestServices();
+    private volatile Privacy privacy = Privacy.PUBLIC;
     private int rpcPort;
     private int gatewayPort;
 
@@ -161,6 +165,7 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         OpenDatastore store = load(DatastoreFactory.class).open(folder.resolve("data"), Map.of());
         opened.push(store);
         services.put(Datastore.class, store);
+        services.put(LocalPrivacy.class, Stubs.stub(LocalPrivacy.class, Map.of("ofContent", none -> privacy)));
         TrackerFakes.State state = new TrackerFakes.State();
         services.put(PinState.class, state);
         services.put(PinChanges.class, state);
@@ -262,9 +267,16 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         return services;
     }
 
-    /** Starts a further gateway with some properties of its section, and returns its port. */
+    /** Changes what the APIs learn about the cluster's privacy. It is public at first. */
+    public void setPrivacy(Privacy privacy) {
+        this.privacy = privacy;
+    }
+
+    /** Starts a further gateway with some properties of its section, and returns its port. Unless they name a scope, it also serves what {@link #put} stores. */
     public int openGateway(Map<String, Object> properties) throws ReflectiveOperationException {
-        return serve("org.pinion.api.gateway.GatewayApi", "api.gateway", "http.listen.multiaddress", properties);
+        Map<String, Object> section = new HashMap<>(properties);
+        section.putIfAbsent("scope", "all");
+        return serve("org.pinion.api.gateway.GatewayApi", "api.gateway", "http.listen.multiaddress", section);
     }
 
     /** The budget of the node and its APIs, of which a test can take a part. */

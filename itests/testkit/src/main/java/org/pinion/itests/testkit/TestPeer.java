@@ -153,7 +153,10 @@ public final class TestPeer implements AutoCloseable {
                 .put("listen_multiaddress", TeamPeer.address(freePort()))
                 .put("node_multiaddress", node);
         json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", TeamPeer.address(freePort()));
-        json.withObject("/api/gateway").put("http_listen_multiaddress", TeamPeer.address(freePort()));
+        // As Kubo's gateway does, it also serves what a test has stored without a pin.
+        json.withObject("/api/gateway")
+                .put("http_listen_multiaddress", TeamPeer.address(freePort()))
+                .put("scope", "all");
     }
 
     /** Changes a configuration from CRDT to Raft. */

@@ -103,7 +103,7 @@ final class RemoteCommands {
             }
             inviter.get().check(user);
         }
-        confirm(call, user, before);
+        confirm(call, user);
 
         Commit commit = commits.begin();
         boolean hadAuthority = authorities.current().isPresent();
@@ -169,7 +169,7 @@ final class RemoteCommands {
         return Optional.ofNullable(listeners.sources().get(RemoteApi.REST)).map(HttpApi::settings);
     }
 
-    private void confirm(EndpointCall call, String user, Opening before) {
+    private void confirm(EndpointCall call, String user) {
         boolean isOn = authentication.get().isInUse()
                 || restApi().filter(api -> !api.credentials().isEmpty()).isPresent();
         if (!isOn && user.isEmpty()) {
@@ -188,9 +188,6 @@ final class RemoteCommands {
             warnings.add(
                     "This replaces the cluster's certificate authority. All clients refuse the members until they have signed in again"
                             + " or have the new certificate.");
-        }
-        if (!before.open() && listeners.isGatewayPublic()) {
-            warnings.add("The " + RemoteReport.PUBLIC_GATEWAY);
         }
         if (!warnings.isEmpty()) {
             Confirmation.require(call, String.join("\n", warnings));

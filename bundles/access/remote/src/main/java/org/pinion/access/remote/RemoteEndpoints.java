@@ -82,8 +82,8 @@ final class RemoteEndpoints {
                 .command(EndpointCommand.of("remote open")
                         .describedAs("""
 Each member, also one that joins later, then serves the REST API, the console, the gateway and S3 on a second port, on all \
-interfaces. Authentication has to be on, and --user switches it on. The gateway keeps its own rules, so in a public cluster it \
-serves anybody.
+interfaces. Authentication has to be on, and --user switches it on. The gateway serves only what the cluster pins. Unless the cluster \
+is public, it serves only links and published sites without a token.
 
 The cluster's own authority issues and renews the certificates, unless you choose others. Repeating the command keeps all \
 that no option changes.

@@ -32,11 +32,6 @@ import org.pinion.toolkit.query.PeerOutcome;
  * @param findings this peer first; empty if the members were not asked
  */
 record RemoteReport(Opening opening, List<Finding> findings) {
-    /** A warning without its first word. */
-    static final String PUBLIC_GATEWAY =
-            "cluster is public, so anybody who reaches a gateway's port reads all content by its CID, and"
-                    + " what else api.gateway.scope allows. To prevent that, run \"config set cluster.private true\".";
-
     RemoteAccessStatus status() {
         return document(null, overview() + (opening.open() ? signIn() : ""));
     }
@@ -139,9 +134,6 @@ record RemoteReport(Opening opening, List<Finding> findings) {
                 .flatMap(finding -> Stream.ofNullable(report(finding).faults().get(RemoteMember.EXPOSED)))
                 .findFirst()
                 .ifPresent(text -> lines.add("\nWarning: " + text));
-        if (findings.stream().anyMatch(finding -> report(finding).publicGateway())) {
-            lines.add("\nWarning: the " + PUBLIC_GATEWAY);
-        }
         return String.join("\n", lines);
     }
 
@@ -182,7 +174,10 @@ record RemoteReport(Opening opening, List<Finding> findings) {
     private static String audience(RemoteApi api, MemberReport report) {
         return switch (api) {
             case REST, CONSOLE -> "for users who sign in";
-            case GATEWAY -> report.publicGateway() ? "for anybody" : "for users; links and published sites for anybody";
+            case GATEWAY ->
+                report.publicGateway()
+                        ? "pinned content for anybody"
+                        : "for users; links and published sites for anybody";
             case S3 -> "for access keys; public buckets for anybody";
         };
     }

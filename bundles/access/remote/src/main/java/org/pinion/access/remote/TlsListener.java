@@ -91,7 +91,7 @@ class TlsListener extends ExtraListener {
         }
     }
 
-    /** The gateway keeps its own rules, because links and published sites need no token. */
+    /** The gateway decides who needs a token, because links and published sites need none. It relays nothing for other machines. */
     private static final class Gateway extends TlsListener {
         Gateway(HttpApi source, Supplier<Socket> socket) {
             super(source, socket);
@@ -106,22 +106,24 @@ class TlsListener extends ExtraListener {
         public List<Route> routes() {
             return super.routes().stream()
                     .map(route -> new Route(
-                            route.name(), route.method(), route.path(), route.access(), overHttps(route.handler())))
+                            route.name(), route.method(), route.path(), route.access(), asRemote(route.handler())))
                     .toList();
         }
 
-        /** The gateway takes the scheme of its redirects from its own listener, unless a proxy reports another. */
-        private static Route.Handler overHttps(Route.Handler handler) {
+        private static Route.Handler asRemote(Route.Handler handler) {
             if (handler instanceof NonBlockingHandler quick) {
-                return (NonBlockingHandler) exchange -> quick.start(withScheme(exchange));
+                return (NonBlockingHandler) exchange -> quick.start(remoteRequest(exchange));
             }
-            return exchange -> handler.handle(withScheme(exchange));
+            return exchange -> handler.handle(remoteRequest(exchange));
         }
 
-        private static Exchange withScheme(Exchange exchange) {
+        private static Exchange remoteRequest(Exchange exchange) {
             Map<String, List<String>> headers = new HashMap<>(exchange.request().headers());
+            // The gateway takes the scheme of its redirects from its own listener, unless a proxy reports another.
             headers.put("x-forwarded-proto", List.of("https"));
-            return new ForwardingExchange(exchange, exchange.request().variables(), headers);
+            Map<String, String> variables = new HashMap<>(exchange.request().variables());
+            variables.put(PINNED_ONLY, "");
+            return new ForwardingExchange(exchange, variables, headers);
         }
     }
 }

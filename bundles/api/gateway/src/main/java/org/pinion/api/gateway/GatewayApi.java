@@ -36,11 +36,11 @@ import org.pinion.api.common.Exchanges;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.common.Redaction;
+import org.pinion.common.http.ExtraListener;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Permission;
@@ -52,7 +52,10 @@ import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.LocalPrivacy;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.toolkit.internal.SiteDomains;
 import org.pinion.toolkit.internal.SiteLinks;
 import org.slf4j.Logger;
@@ -83,8 +86,8 @@ public final class GatewayApi implements HttpApi {
 
     private final HttpSettingsReader reader;
     private volatile HttpSettings settings;
-    private volatile AccessSettings access;
-    private volatile boolean opensPublished;
+    private volatile AccessSettings configuredAccess;
+    private final Part<LocalPrivacy> privacy;
     private final EmbeddedNode node;
     private final Executors executors;
     private final Downloads downloads;
@@ -104,11 +107,12 @@ public final class GatewayApi implements HttpApi {
         this.serving = GatewaySettings.of(section);
         this.reader = reader;
         this.settings = read(reader, section);
-        readAccess(section);
+        this.configuredAccess = AccessSettings.of(section);
         this.node = new EmbeddedNode(context);
         this.executors = executors;
         this.downloads = new Downloads("api.gateway", MAX_RUNNING, executors);
         this.parts = new Parts(context);
+        this.privacy = parts.of(LocalPrivacy.class);
         this.handler = new GatewayHandler(GatewayServices.of(node, parts), fetched, executors);
         fetched.setLimit(serving.cacheBytes());
         parts.provide(SiteLinks.class, this::link);
@@ -121,19 +125,23 @@ public final class GatewayApi implements HttpApi {
         serving = GatewaySettings.of(section);
         fetched.setLimit(serving.cacheBytes());
         settings = read(reader, section);
-        readAccess(section);
+        configuredAccess = AccessSettings.of(section);
     }
 
-    private void readAccess(Map<String, Object> section) {
-        AccessSettings own = AccessSettings.of(section).publicByDefault();
-        boolean isPrivate = section.containsKey(ClusterConfig.PRIVATE_PROPERTY);
-        // A gateway that its operator has closed makes no exception.
-        opensPublished = isPrivate
-                && own.authentication() == AccessSettings.Authentication.NONE
+    /** Whether the cluster's privacy requires a credential. An operator can waive that for a swarm key, but not for a private cluster. */
+    private boolean isClosedByPrivacy() {
+        LocalPrivacy peer = privacy.now();
+        Privacy content = peer == null ? Privacy.PRIVATE : peer.ofContent();
+        return configuredAccess.authentication() == AccessSettings.Authentication.NONE
+                ? content.isPrivate()
+                : !content.isPublic();
+    }
+
+    /** A gateway that its operator has closed makes no exception for published sites. */
+    private boolean opensPublished() {
+        return isClosedByPrivacy()
+                && configuredAccess.authentication() != AccessSettings.Authentication.REQUIRED
                 && settings.credentials().isEmpty();
-        access = isPrivate
-                ? new AccessSettings(AccessSettings.Authentication.REQUIRED, own.trustedProxies(), own.allowedHosts())
-                : own;
     }
 
     /** Stops the running requests. */
@@ -156,7 +164,10 @@ public final class GatewayApi implements HttpApi {
 
     @Override
     public AccessSettings access() {
-        return access;
+        AccessSettings own = configuredAccess;
+        return isClosedByPrivacy()
+                ? new AccessSettings(AccessSettings.Authentication.REQUIRED, own.trustedProxies(), own.allowedHosts())
+                : own.publicByDefault();
     }
 
     private Optional<String> link(String name, String ipnsName) {
@@ -170,7 +181,7 @@ public final class GatewayApi implements HttpApi {
     /** Every user may read all content by its CID. A share link is its own credential, which the handler checks. */
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
-        return LinkPath.matches(request) || (opensPublished && handler.isPublished(request, serving))
+        return LinkPath.matches(request) || (opensPublished() && handler.isPublished(request, serving))
                 ? Requirement.NONE
                 : Requirement.scoped(Permission.READ);
     }
@@ -218,9 +229,15 @@ public final class GatewayApi implements HttpApi {
             exchange.header("Allow", METHODS);
             return Exchanges.startText(exchange, 405, "Method " + method + " not allowed: read only access");
         }
-        GatewaySettings current = serving;
+        GatewaySettings current = servingFor(exchange.request());
         return downloads.serve(
                 exchange, download -> run(download, current), failure -> report(exchange, current, failure));
+    }
+
+    private GatewaySettings servingFor(Exchange.Request request) {
+        // Anybody can point a DNSLink at private content.
+        GatewaySettings own = isClosedByPrivacy() ? serving.withoutDnsLinkHosts() : serving;
+        return request.variables().containsKey(ExtraListener.PINNED_ONLY) ? own.inClusterScope() : own;
     }
 
     private void protectLink(Exchange exchange) {

@@ -29,7 +29,6 @@ import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ByteSize;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.SectionValues;
 
 /**
@@ -84,10 +83,7 @@ record GatewaySettings(
                 values.texts("subdomain_hosts").stream()
                         .map(host -> host.toLowerCase(Locale.ROOT))
                         .collect(Collectors.toSet()),
-                // Anybody can point a DNSLink at private content.
-                section.containsKey(ClusterConfig.PRIVATE_PROPERTY)
-                        ? DnsLinkHosts.NONE
-                        : DnsLinkHosts.valueOf(values.text("dnslink_hosts").toUpperCase(Locale.ROOT)),
+                DnsLinkHosts.valueOf(values.text("dnslink_hosts").toUpperCase(Locale.ROOT)),
                 cache.isEmpty()
                         ? -1
                         : Math.min(ByteSize.parse(cache), Runtime.getRuntime().maxMemory() / 4));
@@ -134,6 +130,11 @@ record GatewaySettings(
     /** These settings for a request that may read only what the cluster pins. */
     GatewaySettings inClusterScope() {
         return new GatewaySettings(Scope.CLUSTER, sites, subdomainHosts, dnsLinkHosts, cacheBytes);
+    }
+
+    /** These settings for a request whose host must not be looked up. */
+    GatewaySettings withoutDnsLinkHosts() {
+        return new GatewaySettings(scope, sites, subdomainHosts, DnsLinkHosts.NONE, cacheBytes);
     }
 
     /** Whether the operator has listed a name as the target of a site. */

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -55,11 +56,11 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.RawResponse;
 import org.pinion.itests.testkit.RunningNode;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.IpnsRouting;
 import org.pinion.spi.names.SiteOptions;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.toolkit.guard.Guard;
 
 /**
@@ -343,12 +344,21 @@ class ClusterSitesTest {
         return RawResponse.get(port, HOST, path, headers);
     }
 
-    @Test
-    void theGatewayOfAPrivateClusterServesOnlyPublishedNamesWithoutAToken() throws Exception {
+    @AfterEach
+    void makePublic() {
+        NODE.setPrivacy(Privacy.PUBLIC);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"private", "swarm-ab"})
+    void theGatewayOfAPrivateClusterServesOnlyPublishedNamesWithoutAToken(String privacy) throws Exception {
         publish("index.html", "");
         point(FOREIGN_KEY, "/ipfs/" + live);
-        int closed =
-                NODE.openGateway(Map.of(ClusterConfig.PRIVATE_PROPERTY, true, "sites", "{\"site.example\": \"site\"}"));
+        int closed = NODE.openGateway(Map.of("sites", "{\"site.example\": \"site\"}"));
+        assertThat(RawResponse.get(closed, "127.0.0.1", "/ipfs/" + live + "/").status())
+                .isEqualTo(200);
+
+        NODE.setPrivacy(Privacy.parse(privacy));
 
         assertThat(RawResponse.get(closed, HOST, "/").body()).isEqualTo("index.html");
         assertThat(RawResponse.get(closed, NAME + ".ipns.localhost", "/").body())
@@ -372,10 +382,22 @@ class ClusterSitesTest {
 
     @Test
     void aGatewayThatRequiresATokenMakesNoExceptionInAPrivateCluster() throws Exception {
-        int closed = NODE.openGateway(Map.of(ClusterConfig.PRIVATE_PROPERTY, true, "authentication", "required"));
+        NODE.setPrivacy(Privacy.PRIVATE);
+        int closed = NODE.openGateway(Map.of("authentication", "required"));
 
         assertThat(RawResponse.get(closed, NAME + ".ipns.localhost", "/").status())
                 .isEqualTo(401);
+    }
+
+    @Test
+    void anOperatorCanOpenTheGatewayOfASwarmKeyClusterButNotOfAPrivateOne() throws Exception {
+        String path = "/ipfs/" + NODE.putFile("for the office");
+        int open = NODE.openGateway(Map.of("authentication", "none"));
+
+        NODE.setPrivacy(Privacy.ofSwarm("ab"));
+        assertThat(RawResponse.get(open, "127.0.0.1", path).status()).isEqualTo(200);
+        NODE.setPrivacy(Privacy.PRIVATE);
+        assertThat(RawResponse.get(open, "127.0.0.1", path).status()).isEqualTo(401);
     }
 
     @Test

@@ -41,9 +41,9 @@ import org.pinion.itests.testkit.RunningNode;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.guard.Guard;
 import org.pinion.toolkit.internal.ShareLinks;
@@ -71,6 +71,7 @@ class GatewayLinksTest {
 
     @BeforeEach
     void shareAFolderInsideAPin() throws Exception {
+        NODE.setPrivacy(Privacy.PUBLIC);
         sibling = NODE.putFile("the sibling");
         notes = NODE.putFile("0123456789");
         Cid shared = NODE.putDirectory(
@@ -130,7 +131,8 @@ class GatewayLinksTest {
 
     @Test
     void aLinkWorksInAPrivateClusterWithAnyScope() throws Exception {
-        port = NODE.openGateway(Map.of(ClusterConfig.PRIVATE_PROPERTY, true, "scope", "local"));
+        NODE.setPrivacy(Privacy.PRIVATE);
+        port = NODE.openGateway(Map.of("scope", "local"));
 
         assertThat(get("/ipfs/" + notes).status()).isEqualTo(401);
         assertThat(get("/share/notes.txt").status()).isEqualTo(401);

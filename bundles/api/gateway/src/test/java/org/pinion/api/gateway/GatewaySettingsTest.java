@@ -18,10 +18,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.config.TestSection;
 
 class GatewaySettingsTest {
+    @Test
+    void aSectionWithoutAScopeServesOnlyWhatTheClusterPins() {
+        assertThat(GatewaySettings.of(TestSection.of("api.gateway", Map.of())).scope())
+                .isEqualTo(GatewaySettings.Scope.CLUSTER);
+    }
 
     @ParameterizedTest
     @CsvSource({

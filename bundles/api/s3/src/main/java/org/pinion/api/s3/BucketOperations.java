@@ -23,7 +23,6 @@ import org.pinion.buckets.api.ListQuery;
 import org.pinion.buckets.api.PublicGrant;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.toolkit.credential.AccessKeyIssuer;
 
 /** The operations on buckets themselves. */
 final class BucketOperations {
@@ -86,7 +85,7 @@ final class BucketOperations {
             throw S3Exception.accessDenied("an ACL or tags for a bucket need the role own in the whole bucket");
         }
         if (isPublic
-                && AccessKeyIssuer.isPrivate(call.services.privacy().get())
+                && !call.services.privacy().get().ofContent().isPublic()
                 && call.services.buckets().get().list(caller).stream()
                         .noneMatch(one -> one.name().equals(name))) {
             throw S3Exception.accessDenied(

@@ -32,7 +32,6 @@ import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.LocalPrivacy;
-import org.pinion.toolkit.credential.AccessKeyIssuer;
 import org.pinion.toolkit.internal.FeatureChanges;
 import org.pinion.toolkit.internal.RemoteAccess;
 
@@ -102,7 +101,7 @@ final class LocalS3 {
         }
         boolean allowsPublic =
                 request.allowPublic() || section().filter(Section::allowPublic).isPresent();
-        if (!allowsPublic && !AccessKeyIssuer.isPrivate(privacy.get())) {
+        if (!allowsPublic && privacy.get().ofContent().isPublic()) {
             throw new ClusterException(
                     ErrorCode.FORBIDDEN,
                     "this cluster is public, so anybody could fetch the objects from IPFS; make it private with"

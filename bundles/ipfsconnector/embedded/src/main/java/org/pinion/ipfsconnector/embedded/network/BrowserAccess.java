@@ -28,6 +28,7 @@ import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.part.Part;
@@ -137,11 +138,13 @@ public final class BrowserAccess implements AutoCloseable {
     /** Clients on the public network have no credentials, and browsers need TLS. */
     private List<Multiaddr> gatewayAddresses() {
         HttpApi api = gateway.now();
-        HttpSettings http = api == null ? null : api.settings();
-        boolean isPublic = http != null
-                && http.credentials().isEmpty()
+        if (api == null || api.access().authentication() == AccessSettings.Authentication.REQUIRED) {
+            return List.of();
+        }
+        HttpSettings http = api.settings();
+        boolean isPublic = http.credentials().isEmpty()
                 && http.tls().filter(tls -> Files.exists(tls.certificate())).isPresent();
-        return http != null && isPublic ? named(http.listen(), "http") : List.of();
+        return isPublic ? named(http.listen(), "http") : List.of();
     }
 
     private List<Multiaddr> named(List<Multiaddr> listen, String protocol) {
