@@ -25,6 +25,9 @@ patches:
         value: {name: CLUSTER_METRICS_ENABLESTATS, value: "true"}
       - op: add
         path: /spec/template/spec/containers/0/env/-
+        value: {name: CLUSTER_METRICS_AUTHENTICATION, value: none}
+      - op: add
+        path: /spec/template/spec/containers/0/env/-
         value: {name: CLUSTER_METRICS_PROMETHEUSENDPOINT, value: /ip4/0.0.0.0/tcp/8888}
       - op: add
         path: /spec/template/spec/containers/0/ports/-

@@ -195,6 +195,11 @@ class MembershipProblemsTest {
         }
 
         @Override
+        public boolean isRequired() {
+            return true;
+        }
+
+        @Override
         public void refresh() {}
 
         @Override

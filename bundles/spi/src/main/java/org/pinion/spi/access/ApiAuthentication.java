@@ -34,6 +34,12 @@ public interface ApiAuthentication {
     boolean isInUse();
 
     /**
+     * Whether the APIs whose {@code authentication} is {@code auto} need a credential: because authentication {@link #isInUse}, the
+     * cluster is not public, or an API that can unpin has passwords. Never blocks.
+     */
+    boolean isRequired();
+
+    /**
      * Asks the authenticators again and stores the result before it returns. An authenticator calls this when it comes into use;
      * otherwise the server notices that with the next request or health check. Blocks on the disk.
      */

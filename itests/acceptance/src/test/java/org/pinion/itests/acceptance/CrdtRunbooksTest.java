@@ -268,12 +268,13 @@ class CrdtRunbooksTest {
         expected.put("name", "report").put("expire_at", "0001-01-01T00:00:00Z");
 
         runbook.with("CID", site.cid()).run("use/store.md", "Change a pin");
-        String added = runbook.run("curl -fsSi -F file=@content.txt 'http://127.0.0.1:9094/add?merge=true'")
+        String curl = "curl -fsSi --oauth2-bearer $(cat operator.token)";
+        String added = runbook.run(curl + " -F file=@content.txt 'http://127.0.0.1:9094/add?merge=true'")
                 .get(0);
 
         assertThat(added).contains("X-Pinion-Already-Pinned: true", "\"already_pinned\":true");
         assertThat(json.readTree(a.get("/allocations/" + site.cid()).body())).isEqualTo(expected);
-        assertThat(runbook.run("curl -fsSi -X POST http://127.0.0.1:9094/pins/ipfs/CID?merge=true")
+        assertThat(runbook.run(curl + " -X POST http://127.0.0.1:9094/pins/ipfs/CID?merge=true")
                         .get(0))
                 .contains("X-Pinion-Already-Pinned: true");
         assertThat(a.get("/allocations?sort=created&reverse=true&limit=1&search=EPOR")

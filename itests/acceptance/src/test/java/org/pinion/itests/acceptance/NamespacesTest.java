@@ -244,7 +244,8 @@ class NamespacesTest {
         places("""
                 for i in 0 1 2; do place cluster$i; start cluster$i; done
                 for i in 0 1 2; do until_true inside cluster$i entrypoint.sh ready; done
-                ctl cluster0 pin ls 2>&1 | grep 401
+                ctl cluster0 --token '' pin ls 2>&1 | grep 401
+                ctl cluster0 whoami | grep operator.token
                 eval "$(grep ' CLUSTER_TOKEN=' cluster0.run)"
                 for i in 0 1 2; do
                     cid=$(echo $i | ctl cluster$i add -Q -)

@@ -48,7 +48,7 @@ record NodeContent(String cid, String text) {
                 .at("/api/kuborpc/listen_multiaddress")
                 .asText();
         int port = Integer.parseInt(address.substring(address.lastIndexOf('/') + 1));
-        return Rest.send("POST", port, "/api/v0/cat?offline=true&arg=" + cid)
+        return Rest.send("POST", port, "/api/v0/cat?offline=true&arg=" + cid, peer.token())
                 .body()
                 .equals(text);
     }

@@ -97,8 +97,9 @@ class SocketsTest {
     @Test
     void aFirstStartUsesOnlyTheListenersMdnsAndPortMappingOfItsSettings() throws IOException {
         SocketTrace trace = trace("""
-                ipfs-cluster-service --config peer init --private
-                ipfs-cluster-service --config peer daemon >daemon.log 2>&1 &
+                export IPFS_CLUSTER_PATH=$PWD/peer
+                ipfs-cluster-service init --private
+                ipfs-cluster-service daemon >daemon.log 2>&1 &
                 until echo hello | ipfs-cluster-ctl add --wait -; do kill -0 $!; sleep 1; done
                 kill $!
                 wait $!

@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.privacy.PrivacyMarks;
 
 /** One cluster peer: a folder of its own and, while it runs, one daemon process. Not for several threads. */
 public final class TestPeer implements AutoCloseable {
@@ -455,7 +456,19 @@ public final class TestPeer implements AutoCloseable {
         return all.toArray(String[]::new);
     }
 
-    /** Sends a GET to the REST API, with the token in {@code CLUSTER_TOKEN} if {@link #with} has set one. */
+    /** Runs {@code ipfs-cluster-ctl} against this peer without any credential, as on another machine. */
+    public Program.Result ctlAnonymously(String... arguments) {
+        List<String> all = new ArrayList<>(List.of("--token", ""));
+        all.addAll(List.of(arguments));
+        return ctl(all.toArray(String[]::new));
+    }
+
+    /** Sends a request without a body and without any credential to the REST API. */
+    public Rest.Answer anonymous(String method, String path) throws IOException, InterruptedException {
+        return Rest.send(method, apiPort, path);
+    }
+
+    /** Sends a GET to the REST API, with the {@link #token}. */
     public Rest.Answer get(String path) throws IOException, InterruptedException {
         return send("GET", path);
     }
@@ -474,9 +487,32 @@ public final class TestPeer implements AutoCloseable {
         return Rest.send(method, apiPort, path, token());
     }
 
-    /** The token that {@link #with} has set as {@code CLUSTER_TOKEN}, or the empty string. */
+    /**
+     * The token that {@link #with} has set as {@code CLUSTER_TOKEN}. Without one, it is the {@link #operatorToken} of a peer that is
+     * private or has a swarm key, and else the empty string.
+     */
     public String token() {
-        return environment.getOrDefault("CLUSTER_TOKEN", "");
+        String given = environment.getOrDefault("CLUSTER_TOKEN", "");
+        try {
+            return given.isEmpty()
+                            && !PrivacyMarks.read(folder.resolve("pinion"))
+                                    .required()
+                                    .isPublic()
+                            && Files.exists(folder.resolve("operator.token"))
+                    ? operatorToken()
+                    : given;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** The token that the peer has written into its folder at its first start. All APIs of this peer accept it. */
+    public String operatorToken() {
+        try {
+            return Files.readString(folder.resolve("operator.token")).strip();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /** This peer's id. */

@@ -34,7 +34,9 @@ import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.toolkit.internal.RevocationNotices;
 import org.pinion.toolkit.internal.UserInviter;
 
@@ -48,6 +50,7 @@ public final class UsersComponent implements Authenticator, Users, UserInviter, 
 
     private final Parts parts;
     private final InstantSource clock;
+    private final Part<LocalPrivacy> privacy;
     private final UserStore store;
     private final UserContent content;
     private final InitialToken initial;
@@ -60,6 +63,7 @@ public final class UsersComponent implements Authenticator, Users, UserInviter, 
     public UsersComponent(BundleContext context, @Reference Executors executors) {
         parts = new Parts(context);
         clock = executors.clock();
+        privacy = parts.of(LocalPrivacy.class);
         store = new UserStore(parts, executors);
         content = new UserContent(parts);
         lastUses = new LastUsesJob(store.lastUses, parts, executors);
@@ -122,7 +126,7 @@ public final class UsersComponent implements Authenticator, Users, UserInviter, 
     @Override
     public List<Endpoint> endpoints() {
         List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, content, clock).endpoints());
-        all.addAll(new TokenEndpoints(store, lastUses, this::isInUse, parts, clock).endpoints());
+        all.addAll(new TokenEndpoints(store, lastUses, this::isClosed, parts, clock).endpoints());
         all.addAll(invitations().endpoints());
         return all;
     }
@@ -138,7 +142,13 @@ public final class UsersComponent implements Authenticator, Users, UserInviter, 
     }
 
     private InviteEndpoint invitations() {
-        return new InviteEndpoint(store, parts, this::isInUse, clock);
+        return new InviteEndpoint(store, parts, this::isClosed, clock);
+    }
+
+    /** Whether the cluster asks for credentials already, so that a first token changes nothing for other clients. */
+    private boolean isClosed() {
+        LocalPrivacy local = privacy.now();
+        return isInUse() || (local != null && !local.ofContent().isPublic());
     }
 
     /** Last uses that are still unwritten are dropped. */

@@ -274,12 +274,12 @@ final class HealthRoutes {
         });
     }
 
-    /** The texts of problems can name CIDs, which a cluster with users shows only to callers who see all pins. */
+    /** The texts of problems can name CIDs, which a cluster with authentication shows only to callers who see all pins. */
     private List<Problem> problems(Caller caller) {
         Health cluster = health.now();
         List<Problem> all = cluster == null ? List.of() : cluster.problems();
         ApiAuthentication state = authentication.now();
-        if (caller.seesAllPins() || (state != null && !state.isInUse())) {
+        if (caller.seesAllPins() || (state != null && !state.isRequired())) {
             return all;
         }
         return all.stream()

@@ -30,7 +30,6 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.server.ApiServer.GuestRegistration;
-import org.pinion.api.server.auth.AccessControl;
 import org.pinion.api.server.dispatch.ApiHandler;
 import org.pinion.api.server.dispatch.StoppedApis;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -51,9 +50,10 @@ import org.pinion.spi.observations.OperationListener;
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class HttpServers implements ProblemSource {
     private static final int MAX_CLOSING = 64;
+    private static final String REST_API = "restapi";
 
     private final ServerRegistry servers;
-    private final AccessControl access;
+    private final PeerAccess access;
     private final MemoryBudget memory;
     private final Workers closing;
     private final Lane retries;
@@ -69,7 +69,7 @@ public final class HttpServers implements ProblemSource {
     /** Opens nothing; APIs are bound through {@link #addApi}. */
     @Activate
     public HttpServers(BundleContext bundles, @Reference Executors executors, @Reference PeerAccess access) {
-        this.access = access.control();
+        this.access = access;
         this.memory = executors.memory();
         this.closing = executors.workers("api.server.closing", 2, MAX_CLOSING);
         this.retries = executors.lane("api.server", MAX_CLOSING);
@@ -121,6 +121,9 @@ public final class HttpServers implements ProblemSource {
         ApiBinding next = new ApiBinding(own == null ? null : own.server, guest, registrations);
         bindings.put(api, next);
         stoppedApis.started(api.name());
+        if (api.name().equals(REST_API)) {
+            access.restApiListens(next.addresses());
+        }
         if (old != null) {
             moveGuests(old);
         }
@@ -128,7 +131,7 @@ public final class HttpServers implements ProblemSource {
     }
 
     private ApiHandler handler(HttpApi api) throws IOException {
-        return new ApiHandler(api, access, () -> listeners, memory, stoppedApis);
+        return new ApiHandler(api, access.control(), () -> listeners, memory, stoppedApis);
     }
 
     /** Returns the servers of other APIs that listen at some of the addresses, each with those addresses. */
@@ -214,6 +217,9 @@ public final class HttpServers implements ProblemSource {
         synchronized (servers) {
             ApiBinding binding = bindings.remove(api);
             if (binding != null) {
+                if (api.name().equals(REST_API)) {
+                    access.restApiListens(List.of());
+                }
                 stoppedApis.stopped(api, binding.addresses());
                 moveGuests(binding);
             }

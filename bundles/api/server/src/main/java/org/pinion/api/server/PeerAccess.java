@@ -16,6 +16,7 @@ package org.pinion.api.server;
 import static org.osgi.service.component.annotations.ReferenceCardinality.MULTIPLE;
 import static org.osgi.service.component.annotations.ReferencePolicy.DYNAMIC;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.server.auth.AccessControl;
+import org.pinion.common.OperatorToken;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Authenticator;
@@ -46,7 +49,10 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.start.PendingStart;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the {@link AccessControl} of all APIs to the peer's authenticators, audit log and folder. Thread-safe. */
 @Component(
@@ -58,8 +64,11 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
     /** Covers the start of the peer and the replacement of a bundle. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.server");
+
     private final Map<ServiceReference<Authenticator>, Authenticator> authenticators = new HashMap<>();
     private final Path file;
+    private final OperatorToken operatorToken;
     private final Lane writes;
     private final AccessControl control;
     private final LastingProblem missing;
@@ -69,14 +78,28 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
     private boolean closedUntilJoined;
     private @Nullable JoinState joinState;
 
-    /** Reads whether authentication has been in use. */
+    /** Reads whether authentication has been in use, and the operator's token. */
     @Activate
-    public PeerAccess(BundleContext context, @Reference Executors executors, @Reference PeerFolder folder) {
+    public PeerAccess(
+            BundleContext context,
+            @Reference Executors executors,
+            @Reference PeerFolder folder,
+            @Reference LocalPrivacy privacy) {
         parts = new Parts(context);
         Part<AuditLog> audit = parts.of(AuditLog.class);
         file = folder.own().resolve(FILE);
         writes = executors.lane("api.server.access", 1);
         control = new AccessControl(executors.clock(), executors::nanoTime, file, writes::executeAlways, audit::now);
+        control.closedBySettings(() -> !privacy.ofContent().isPublic());
+        operatorToken = new OperatorToken(folder.root());
+        try {
+            control.operatorToken(operatorToken.readOrCreate());
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} cannot be read or written, so commands on this machine need the shell or another token until the next start: {}",
+                    folder.root().resolve(OperatorToken.FILE),
+                    e.toString());
+        }
         missing = new LastingProblem("authenticator-missing", PATIENCE, executors);
         unsaved = new LastingProblem("authentication-not-saved", Duration.ZERO, executors);
         Part<PendingStart> starting = parts.of(PendingStart.class, PendingStart.filter("org.pinion.access.*"));
@@ -127,6 +150,23 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
 
     AccessControl control() {
         return control;
+    }
+
+    /** Tells the programs on this machine to which addresses they may send the operator's token. Blocks on the disk. */
+    void restApiListens(List<Multiaddr> addresses) {
+        try {
+            operatorToken.announce(addresses);
+        } catch (IOException e) {
+            LOG.warn(
+                    "the addresses of the REST API cannot be recorded, so give ctl the content of {} in CLUSTER_TOKEN: {}",
+                    OperatorToken.FILE,
+                    e.toString());
+        }
+    }
+
+    @Override
+    public boolean isRequired() {
+        return control.isRequired();
     }
 
     @Override

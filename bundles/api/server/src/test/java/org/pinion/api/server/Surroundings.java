@@ -38,11 +38,14 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.HttpListening;
+import org.pinion.spi.privacy.LocalPrivacy;
+import org.pinion.spi.privacy.Privacy;
 
 /** What {@link HttpServers} live in: a registry of services, and a clock without threads that a test turns by hand. */
 final class Surroundings implements Executors {
     final List<Object> services = new CopyOnWriteArrayList<>();
     final Deque<Runnable> timers = new ArrayDeque<>();
+    volatile Privacy privacy = Privacy.PUBLIC;
 
     /** Remembers which services are registered. */
     BundleContext context() {
@@ -60,7 +63,7 @@ final class Surroundings implements Executors {
                 });
     }
 
-    /** The access control of a peer whose folder has no files, and gets none while nobody registers an authenticator. */
+    /** The access control of a peer on which authentication has never been in use. */
     PeerAccess access() {
         return access(Path.of("target", "no-peer"));
     }
@@ -70,7 +73,7 @@ final class Surroundings implements Executors {
                 Surroundings.class.getClassLoader(),
                 new Class<?>[] {BundleContext.class},
                 (proxy, method, words) -> null);
-        return new PeerAccess(withoutServices, this, new PeerFolder() {
+        PeerFolder files = new PeerFolder() {
             @Override
             public Path root() {
                 return folder;
@@ -80,7 +83,12 @@ final class Surroundings implements Executors {
             public Path own() {
                 return folder.resolve("pinion");
             }
-        });
+        };
+        LocalPrivacy local = (LocalPrivacy) Proxy.newProxyInstance(
+                Surroundings.class.getClassLoader(),
+                new Class<?>[] {LocalPrivacy.class},
+                (proxy, method, words) -> privacy);
+        return new PeerAccess(withoutServices, this, files, local);
     }
 
     /** What is published of an API. */

@@ -29,6 +29,7 @@ import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
 import org.pinion.client.http.Urls;
+import org.pinion.common.OperatorToken;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.NetworkSecret;
 
@@ -66,7 +67,7 @@ final class Connecting {
         if (Encoding.of(encoding) == null) {
             throw CtlException.doing("", "unsupported encoding: \"" + encoding + "\"; use text, json or table");
         }
-        Target target = target(global, environment);
+        Target target = orLocalOperator(target(global, environment), environment);
         if (target.context.isEmpty()) {
             return settings(target, true, global, environment);
         }
@@ -74,6 +75,17 @@ final class Connecting {
         return context.trust()
                 .with(environment)
                 .applyTo(settings(target, context.checkCertificate(), global, environment), environment);
+    }
+
+    /** The token in the peer's folder comes last. It implies no TLS, because it never leaves the machine. */
+    private static Target orLocalOperator(Target target, Map<String, String> environment) {
+        return target.credentials.isGiven() || target.hosts.size() > 1
+                ? target
+                : new Target(
+                        target.hosts,
+                        target.https,
+                        LocalPeers.credentials(target.hosts.get(0), environment),
+                        target.context);
     }
 
     /** The settings without a context's trust. {@code --no-check-certificate} overrides {@code checksByDefault}. */
@@ -95,7 +107,10 @@ final class Connecting {
                         Optional.of(target.credentials.password()).filter(pair -> !pair.isEmpty()),
                         // the reference takes negative numbers for no limit, too
                         Duration.ofSeconds(Math.max(0, Integer.parseInt(global.value("timeout")))))
-                .withProxies(Proxies.of(environment));
+                .withProxies(
+                        target.credentials.source().equals(OperatorToken.FILE)
+                                ? Proxies.NONE
+                                : Proxies.of(environment));
         if (!target.credentials.token().isEmpty()) {
             settings = settings.withToken(target.credentials.token());
         }
@@ -186,7 +201,7 @@ final class Connecting {
     static String signInAdvice(Options global, Map<String, String> environment) {
         Target target;
         try {
-            target = target(global, environment);
+            target = orLocalOperator(target(global, environment), environment);
         } catch (CtlException changedMeanwhile) {
             return String.valueOf(changedMeanwhile.getMessage());
         }
@@ -197,7 +212,11 @@ final class Connecting {
                 : (target.credentials.source().startsWith("CLUSTER_") ? "Unset it, and sign in" : "Sign in") + " with: "
                         + Ctl.NAME + " login " + target.host();
         return cause + " " + step
-                + "\nAn administrator creates a token with \"tokens create\"; a password goes into --basic-auth.";
+                + "\nAn administrator creates a token with \"tokens create\"; a password goes into --basic-auth."
+                + (target.credentials.isGiven() || !target.hosts.get(0).isOnThisMachine()
+                        ? ""
+                        : "\nOn the peer's machine, root and the peer's account need neither. If the peer's folder is not the default one,"
+                                + " set IPFS_CLUSTER_PATH to it.");
     }
 
     /** A text as one word of a command that the user pastes into a shell. */

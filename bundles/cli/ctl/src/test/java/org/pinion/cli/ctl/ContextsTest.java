@@ -28,6 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.client.command.Options;
+import org.pinion.common.OperatorToken;
+import org.pinion.ipld.multiformats.Multiaddr;
 
 /** Signing in, and which address gets which token. */
 class ContextsTest {
@@ -102,6 +104,22 @@ class ContextsTest {
         assertThat(sent(bench, "--host", url(bench), "version")).contains("Bearer variable");
         assertThat(sent(bench, "--context", name("ada", bench), "version")).contains("secret-ada");
         assertThat(sent(other, "--token", "", "version")).doesNotContain("Authorization");
+    }
+
+    @Test
+    void theTokenInThePeersFolderComesLastAndGoesToThatPeerAlone() throws IOException {
+        OperatorToken local = new OperatorToken(Path.of(bench.environment.get("HOME"), ".ipfs-cluster"));
+        String token = local.readOrCreate();
+        local.announce(List.of(Multiaddr.parse(bench.host())));
+
+        assertThat(sent(bench, "--host", url(bench), "version")).contains("Bearer " + token);
+        assertThat(sent(other, "--host", url(other), "version")).doesNotContain("Authorization");
+        assertThat(sent(bench, "--host", url(bench) + "," + url(other), "version"))
+                .doesNotContain("Authorization");
+        assertThat(sent(bench, "--host", url(bench), "--token", "", "version")).doesNotContain("Authorization");
+        login(bench, "", "ada");
+        assertThat(sent(bench, "version")).contains("Bearer secret-ada");
+        assertThat(file).content().doesNotContain(token);
     }
 
     @Test

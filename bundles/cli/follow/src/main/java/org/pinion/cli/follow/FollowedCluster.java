@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.client.ClientSettings;
+import org.pinion.common.OperatorToken;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
@@ -61,6 +62,11 @@ record FollowedCluster(String name, Path folder) {
     /** Where the peer's API listens: a socket in its folder, unless a variable names another place. */
     ClientSettings api(Map<String, String> environment) {
         String address = environment.getOrDefault(API, "");
-        return ClientSettings.of(Multiaddr.parse(address.isEmpty() ? "/unix" + folder.resolve("api-socket") : address));
+        Multiaddr api = Multiaddr.parse(address.isEmpty() ? "/unix" + folder.resolve("api-socket") : address);
+        ClientSettings settings = ClientSettings.of(api);
+        return new OperatorToken(folder)
+                .forAddress(api)
+                .map(settings::withToken)
+                .orElse(settings);
     }
 }

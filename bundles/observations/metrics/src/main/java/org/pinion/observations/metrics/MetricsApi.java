@@ -18,6 +18,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.endpoint.Permission;
@@ -33,10 +34,10 @@ final class MetricsApi implements HttpApi {
             "404 page not found: /debug belongs to programs in Go; for this one use jcmd, or kill -QUIT for its threads\n";
 
     private final HttpSettings settings;
-    private final AccessSettings access;
+    private final Supplier<AccessSettings> access;
     private final Exposition exposition;
 
-    MetricsApi(HttpSettings settings, AccessSettings access, Exposition exposition) {
+    MetricsApi(HttpSettings settings, Supplier<AccessSettings> access, Exposition exposition) {
         this.access = access;
         this.settings = settings;
         this.exposition = exposition;
@@ -54,7 +55,7 @@ final class MetricsApi implements HttpApi {
 
     @Override
     public AccessSettings access() {
-        return access;
+        return access.get();
     }
 
     @Override

@@ -16,6 +16,7 @@ package org.pinion.observations.metrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -35,6 +36,7 @@ import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.start.PendingStart;
 
 /**
@@ -67,7 +69,8 @@ public final class MetricsEndpoint {
             Map<String, Object> section,
             @Reference HttpSettingsReader reader,
             @Reference Executors executors,
-            @Reference Workloads workloads) {
+            @Reference Workloads workloads,
+            @Reference LocalPrivacy privacy) {
         if (!Boolean.parseBoolean(String.valueOf(section.get("enable.stats")))) {
             parts = null;
             lane = null;
@@ -84,7 +87,9 @@ public final class MetricsEndpoint {
         parts = all;
         all.provide(OperationListener.class, operations);
         lane = executors.lane("observations.metrics", 1);
-        AccessSettings access = AccessSettings.of(section).publicByDefault();
+        AccessSettings configured = AccessSettings.of(section);
+        Supplier<AccessSettings> access =
+                () -> privacy.ofContent().isPublic() ? configured.publicByDefault() : configured;
         new PendingStart("org.pinion.observations.metrics")
                 .during(context, lane, () -> open(all, new MetricsApi(settings, access, exposition), exposition));
     }

@@ -33,10 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.api.server.ApiServer;
 import org.pinion.api.server.SectionReader;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
+import org.pinion.itests.testkit.fakes.Stubs;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.exec.Workload;
+import org.pinion.spi.http.AccessSettings.Authentication;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
@@ -44,6 +46,8 @@ import org.pinion.spi.observations.Operation;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinCount;
+import org.pinion.spi.privacy.LocalPrivacy;
+import org.pinion.spi.privacy.Privacy;
 
 /** Through a real server, as Prometheus reads it. */
 class MetricsEndpointTest {
@@ -57,6 +61,9 @@ class MetricsEndpointTest {
     private final ManualExecutors executors = new ManualExecutors();
     private MetricsEndpoint endpoint;
     private ApiServer server;
+
+    private Privacy privacy = Privacy.PUBLIC;
+    private final LocalPrivacy localPrivacy = Stubs.stub(LocalPrivacy.class, Map.of("ofContent", none -> privacy));
 
     @AfterEach
     void stop() {
@@ -74,7 +81,8 @@ class MetricsEndpointTest {
                 section,
                 new SectionReader(TrackerFakes.secrets(), new TestFolder(folder)),
                 executors,
-                () -> List.of(LANE, LANE));
+                () -> List.of(LANE, LANE),
+                localPrivacy);
         HttpApi api = services.part(HttpApi.class).now();
         server = api == null ? null : ApiServer.open(api, InstantSource.system());
     }
@@ -227,13 +235,25 @@ class MetricsEndpointTest {
     }
 
     @Test
+    void theMetricsOfAClusterThatIsNotPublicFollowTheOtherApis() throws Exception {
+        start(Map.of("enable.stats", true));
+        HttpApi api = services.part(HttpApi.class).get();
+        assertThat(api.access().authentication()).isEqualTo(Authentication.NONE);
+
+        privacy = Privacy.ofSwarm("ab");
+
+        assertThat(api.access().authentication()).isEqualTo(Authentication.AUTO);
+    }
+
+    @Test
     void aPartThatIsAwayHasNoFigures() {
         endpoint = new MetricsEndpoint(
                 services.context(),
                 Map.of(),
                 new SectionReader(TrackerFakes.secrets(), new TestFolder(folder)),
                 executors,
-                List::of);
+                List::of,
+                localPrivacy);
 
         assertThat(new PeerFigures(new Parts(services.context()), List::of).figures())
                 .allMatch(figure -> figure.name().startsWith("process_"));

@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,8 @@ public final class AccessControl implements ApiAuthentication {
     private final Supplier<@Nullable AuditLog> audit;
     private volatile List<Authenticator> authenticators = List.of();
     private volatile @Nullable String internalToken;
+    private volatile @Nullable String operatorToken;
+    private volatile BooleanSupplier closedBySettings = () -> false;
     private volatile boolean authenticatorStarting;
     private volatile Supplier<Optional<String>> joining = Optional::empty;
 
@@ -91,6 +94,16 @@ public final class AccessControl implements ApiAuthentication {
         joining = reason;
     }
 
+    /** Sets the source of whether the settings require authentication without an authenticator. It must not block. */
+    public void closedBySettings(BooleanSupplier isClosed) {
+        closedBySettings = isClosed;
+    }
+
+    /** Sets the token in the peer's folder. */
+    public void operatorToken(String token) {
+        operatorToken = token;
+    }
+
     Optional<String> joining() {
         return joining.get();
     }
@@ -110,6 +123,11 @@ public final class AccessControl implements ApiAuthentication {
             saveLater();
         }
         return used.any();
+    }
+
+    @Override
+    public boolean isRequired() {
+        return isInUse() || closedBySettings.getAsBoolean();
     }
 
     @Override
@@ -172,7 +190,14 @@ public final class AccessControl implements ApiAuthentication {
     }
 
     boolean isInternalToken(String candidate) {
-        String token = internalToken;
+        return matches(candidate, internalToken);
+    }
+
+    boolean isOperatorToken(String candidate) {
+        return matches(candidate, operatorToken);
+    }
+
+    private static boolean matches(String candidate, @Nullable String token) {
         return token != null
                 && MessageDigest.isEqual(
                         candidate.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));

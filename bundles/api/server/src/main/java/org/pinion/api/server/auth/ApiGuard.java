@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.auth.Decision.Source;
+import org.pinion.common.OperatorToken;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Authenticator;
@@ -41,6 +42,9 @@ public final class ApiGuard {
     private static final Decision OPEN = Decision.accepted(Caller.operator("", ""), Source.OPEN_API);
     private static final Decision ANONYMOUS = Decision.accepted(Caller.ANONYMOUS, Source.NOTHING);
     private static final Decision INTERNAL = Decision.accepted(Caller.operator("", "internal"), Source.INTERNAL);
+
+    private static final Decision OPERATOR =
+            Decision.accepted(Caller.operator("", OperatorToken.FILE), Source.EXPIRING);
 
     private final AccessControl access;
     private final AccessSettings settings;
@@ -75,7 +79,7 @@ public final class ApiGuard {
     private boolean isRequired() {
         return operators.isRequired()
                 || switch (settings.authentication()) {
-                    case AUTO -> access.isInUse();
+                    case AUTO -> access.isRequired();
                     case REQUIRED -> true;
                     case NONE -> false;
                 };
@@ -184,6 +188,9 @@ public final class ApiGuard {
         }
         if (access.isInternalToken(credential.token())) {
             return INTERNAL;
+        }
+        if (access.isOperatorToken(credential.token())) {
+            return OPERATOR;
         }
         // Without the records, a revoked token or a removed user would be accepted.
         Optional<String> joining = access.joining();

@@ -38,7 +38,7 @@ public record Decision(
         PASSWORD,
         /** The internal token of this process. */
         INTERNAL,
-        /** An authenticator whose credentials only expire. */
+        /** The token in the peer's folder, or an authenticator whose credentials only expire. */
         EXPIRING,
         /** An authenticator whose credentials can be revoked. */
         REVOCABLE
