@@ -177,11 +177,17 @@ final class PeerRemover implements PeerRemoval {
     }
 
     /** Waits until this peer's pin set has every acknowledged write, or a drain would overlook the latest pins. */
-    private void catchUp(PeerId leaving) {
+    private void catchUp(PeerId leaving, boolean reachable) {
         catchUp.withQuorum(this::pause);
-        if (crdt.endsWritesOf(leaving)) {
+        if (reachable && crdt.endsWritesOf(leaving)) {
             catchUp.withWritesOf(leaving, this::pause);
         }
+        ClusterMembership now = members.snapshot();
+        catchUp.withHistoriesOf(
+                now.otherVoters().stream()
+                        .filter(peer -> !peer.equals(leaving) && now.of(peer).online())
+                        .toList(),
+                this::pause);
     }
 
     private void pause(Duration time) {
@@ -273,8 +279,9 @@ final class PeerRemover implements PeerRemoval {
             checkSecrets();
             PeerEvacuation mover = evacuation(peer);
             reachable = isReachable(peer);
-            if (needsDrain()) {
-                PeerEvacuation.Job started = mover.drain(peer, () -> catchUp(peer));
+            if (mayHoldCopies()) {
+                PeerEvacuation.Job started =
+                        reachable ? mover.drain(peer, () -> catchUp(peer, true)) : mover.checkOtherCopies(peer);
                 drain = started;
                 step = () -> drain(started, mover);
             } else {
@@ -283,11 +290,11 @@ final class PeerRemover implements PeerRemoval {
         }
 
         /** A peer whose membership an earlier attempt has ended may still run, but cannot be drained. */
-        private boolean needsDrain() {
-            if (!reachable || force || crdt.wasRemoved(peer)) {
+        private boolean mayHoldCopies() {
+            if (force || crdt.wasRemoved(peer)) {
                 return false;
             }
-            catchUp(peer);
+            catchUp(peer, reachable);
             return !catchUp.hasLeftConfiguration(peer);
         }
 
@@ -332,7 +339,7 @@ final class PeerRemover implements PeerRemoval {
                 endMembership();
             }
             boolean gone = force || (peer.equals(self) ? hasMembers : refusal == null || crdt.covers(peer));
-            PeerEvacuation.Job pass = mover.reallocate(peer, gone, drain != null);
+            PeerEvacuation.Job pass = mover.reallocate(peer, gone, drain != null && reachable);
             lastPass = pass;
             Progress before = progress;
             step = () -> reallocate(pass, before);

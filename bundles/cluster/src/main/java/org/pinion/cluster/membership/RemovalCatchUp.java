@@ -161,6 +161,20 @@ final class RemovalCatchUp {
                         + " and run the removal again; --force gives those writes up");
     }
 
+    /** Under CRDT, waits for what those of the members that respond have merged by now, which may allocate pins to a leaving peer. */
+    void withHistoriesOf(List<PeerId> members, Consumer<Duration> pause) {
+        if (removals.now() == null) {
+            return;
+        }
+        for (PeerOutcome<LastWrite> outcome : queries.askAll(members, LAST_WRITE, Query.EMPTY)) {
+            String history = outcome.response().map(LastWrite::history).orElse(null);
+            await(
+                    () -> hasMerged(history),
+                    pause,
+                    "it lacks writes of " + outcome.peer() + ". Run the removal again, or at that member");
+        }
+    }
+
     private boolean hasMerged(@Nullable String history) {
         return history == null || removals.get().hasMerged(history);
     }

@@ -271,10 +271,13 @@ public final class PinWriter {
     }
 
     private PinAllocator.Allocated validateAndPlace(Ownership ownership, Pin derived, Placing placing) {
-        return place(
-                ownership,
-                placing == Placing.ALLOCATE || placing == Placing.KEEP ? allocator.validate(derived) : derived,
-                placing);
+        if (placing != Placing.ALLOCATE && placing != Placing.KEEP) {
+            return place(ownership, derived, placing);
+        }
+        if (ownership.stored() == null && !derived.isEverywhere()) {
+            allocator.requireStayingHolder(derived);
+        }
+        return place(ownership, allocator.validate(derived), placing);
     }
 
     private PinAllocator.Allocated place(Ownership ownership, Pin pin, Placing placing) {

@@ -49,6 +49,7 @@ import org.pinion.spi.placement.AllocationFilter;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementView;
+import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.CopyCosts;
 import org.pinion.toolkit.internal.MemberState;
@@ -70,6 +71,7 @@ public final class PinAllocator implements Placement {
     private final Part<PeerSpaces> spaces;
     private final Part<CopyCosts> costs;
     private final Part<PeerNames> names;
+    private final Part<ReplicaController> departures;
     private volatile Supplier<List<AllocationFilter>> filters = List::of;
 
     /**
@@ -93,6 +95,7 @@ public final class PinAllocator implements Placement {
         spaces = peer.part(PeerSpaces.class);
         costs = peer.part(CopyCosts.class);
         names = peer.part(PeerNames.class);
+        departures = peer.part(ReplicaController.class);
     }
 
     /** Sets the source of the filters, which is asked at every allocation because filters come and go. */
@@ -131,6 +134,26 @@ public final class PinAllocator implements Placement {
             }
         }
         return valid;
+    }
+
+    /**
+     * Refuses a new pin whose blocks were sent only to peers that have begun to leave since. Their drain may be over, and would not move it.
+     *
+     * @throws ClusterException {@code UNAVAILABLE}
+     */
+    public void requireStayingHolder(Pin pin) {
+        ReplicaController controller = departures.now();
+        List<PeerId> holders = pin.allocations();
+        if (controller != null
+                && !holders.isEmpty()
+                && holders.stream()
+                        .allMatch(peer -> controller.isLeaving(peer)
+                                || !snapshots.covering(Set.of(peer)).of(peer).isInCluster())) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    pin.cid() + " was not pinned: its holder " + name(holders.get(0))
+                            + " is leaving the cluster or has left it; add it again");
+        }
     }
 
     /** Those of the peers that the placement rules of a pin do not exclude. */

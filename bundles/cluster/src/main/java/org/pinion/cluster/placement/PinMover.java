@@ -25,10 +25,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
@@ -36,7 +38,9 @@ import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.CopyState;
+import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.StorageRule;
 
 /**
  * Changes the allocations of stored pins without losing content. Where a holder is to go before the targets have their
@@ -49,6 +53,8 @@ public final class PinMover {
     private final Workers workers;
     private final Part<PinState> state;
     private final Part<Consensus> consensus;
+    private final Part<ClusterConfig> config;
+    private final MemberSnapshots members;
     private final ConsensusGateway gateway;
     private final ReplicaSurvey survey;
 
@@ -58,6 +64,8 @@ public final class PinMover {
         workers = peer.workers();
         state = peer.part(PinState.class);
         consensus = peer.part(Consensus.class);
+        config = peer.part(ClusterConfig.class);
+        members = MemberSnapshots.of(peer);
         this.gateway = gateway;
         survey = new ReplicaSurvey(peer);
 
@@ -105,7 +113,13 @@ public final class PinMover {
                     holders.stream().filter(substitutes).toList(),
                     states);
             MovePlan plan = MovePlan.of(
-                    holders, targets, ReplicaSurvey.required(wanted), states, worthKeeping(stored, targets));
+                    holders,
+                    targets,
+                    lacksWitnesses(wanted, holders, targets, states)
+                            ? Integer.MAX_VALUE
+                            : ReplicaSurvey.required(wanted),
+                    states,
+                    worthKeeping(stored, targets));
             return then(
                     gateway.write(
                             new PinWrite(write.read(), wanted.withAllocations(plan.allocations()), write.intent()),
@@ -128,6 +142,19 @@ public final class PinMover {
                         .toList();
     }
 
+    /** Whether a holder that is to go has too few complete copies among the targets whose word counts for it. */
+    private boolean lacksWitnesses(Pin pin, List<PeerId> holders, List<PeerId> targets, Map<PeerId, CopyState> states) {
+        CopySurvey reports = new CopySurvey(states, false);
+        return holders.stream()
+                .filter(holder -> !targets.contains(holder))
+                .map(holder -> StorageRule.witnesses(
+                        targets,
+                        holder,
+                        members.covering(states.keySet()),
+                        config.get().settings()))
+                .anyMatch(witnesses -> reports.complete(witnesses) < ReplicaSurvey.required(pin));
+    }
+
     /** A mere reduction keeps no holder that is still fetching, or a pin that nobody has could never be reduced. */
     private static Set<CopyState> worthKeeping(Pin stored, List<PeerId> targets) {
         if (stored.isEverywhere()) {
@@ -144,7 +171,8 @@ public final class PinMover {
      */
     CompletionStage<Optional<MovePlan>> move(
             Pin stored, List<PeerId> targets, int required, Map<PeerId, CopyState> states) {
-        boolean keepsAll = !targets.containsAll(stored.allocations()) && survey.mayNeedMore(stored);
+        boolean keepsAll = !targets.containsAll(stored.allocations())
+                && (survey.mayNeedMore(stored) || lacksWitnesses(stored, stored.allocations(), targets, states));
         MovePlan plan = MovePlan.of(
                 stored.allocations(),
                 targets,

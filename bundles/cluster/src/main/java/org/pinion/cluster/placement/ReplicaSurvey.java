@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
@@ -43,6 +44,7 @@ import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.toolkit.internal.MemberAgreement;
 import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.MembershipSnapshot;
 import org.pinion.toolkit.internal.StorageRule;
 import org.pinion.toolkit.internal.StorageRule.Allocation;
 import org.pinion.toolkit.internal.StorageSurvey;
@@ -58,6 +60,7 @@ final class ReplicaSurvey implements ReplicaCheck {
     private final Executors executors;
     private final Part<Monitor> monitor;
     private final Part<Members> members;
+    private final Part<ClusterConfig> config;
     private final Part<MemberAgreement> agreement;
     private final Part<Consensus> consensus;
     private final Part<PinOwners> owners;
@@ -68,6 +71,7 @@ final class ReplicaSurvey implements ReplicaCheck {
         executors = peer.executors();
         monitor = peer.part(Monitor.class);
         members = peer.part(Members.class);
+        config = peer.part(ClusterConfig.class);
         agreement = peer.part(MemberAgreement.class);
         consensus = peer.part(Consensus.class);
         owners = peer.part(PinOwners.class);
@@ -101,17 +105,17 @@ final class ReplicaSurvey implements ReplicaCheck {
     @Override
     public CompletionStage<Boolean> isReplicated(Pin pin) {
         Members known = members.now();
+        ClusterConfig own = config.now();
         // A removed peer may have lowered the minimum, or moved the copies to itself.
-        if (known == null || pin.isEverywhere() || !MemberAgreement.allowsDeletion(agreement.now())) {
+        if (known == null || own == null || pin.isEverywhere() || !MemberAgreement.allowsDeletion(agreement.now())) {
             return CompletableFuture.completedFuture(false);
         }
-        Allocation others = new Allocation(
-                false,
-                pin.allocations().stream().filter(peer -> !peer.equals(self)).toList());
+        MembershipSnapshot now = known.snapshot();
+        Allocation others = new Allocation(false, StorageRule.witnesses(pin.allocations(), self, now, own.settings()));
         return StorageSurvey.take(
                         others,
                         required(pin),
-                        known.snapshot(),
+                        now,
                         peers -> ask(pin, peers.size() < required(pin) || mayNeedMore(pin) ? List.of() : peers))
                 .thenApply(survey -> survey.status().isStored());
     }

@@ -130,6 +130,11 @@ class PeerRemoverTest {
             }
 
             @Override
+            public Job checkOtherCopies(PeerId peer) {
+                return new Pass("check", 1);
+            }
+
+            @Override
             public Job reallocate(PeerId peer, boolean gone, boolean drained) {
                 assertThat(drained).isEqualTo(steps.contains("drain"));
                 return new Pass(gone ? "drop" : "replace", lastPins);
@@ -204,16 +209,22 @@ class PeerRemoverTest {
         assertThat(Duration.ofNanos(fakes.executors.nanoTime() - began)).hasSeconds(3);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aForcedOrUnreachablePeerIsNotDrained(boolean force) {
+    @Test
+    void aForcedPeerIsNotDrained() {
         underRaft();
-        if (!force) {
-            fakes.rpc.answers.clear();
-        }
-        remove(B, force);
+        remove(B, true);
 
         assertThat(steps).containsExactly("remove", "forget", "drop");
+    }
+
+    @Test
+    void thePinsOfAnUnreachablePeerAreCheckedBeforeItsRemoval() {
+        underRaft();
+        fakes.rpc.answers.clear();
+
+        remove(B, false);
+
+        assertThat(steps).containsExactly("check", "remove", "forget", "drop");
     }
 
     @Test

@@ -106,13 +106,15 @@ class ReplicaSurveyTest {
     }
 
     @Test
-    void theCopyOfAFollowerCountsOnlyInPlaceOfAMemberThatIsNotAllocated() {
+    void theCopyOfAFollowerReleasesOnlyThatOfAnotherFollower() {
         Pin single = Fakes.pin(1, 1, 2).withAllocations(List.of(B, C)).withTimestamp(CREATED);
         roles.put(C, MemberState.Role.FOLLOWER);
         reports(B, single, TrackerStatus.PINNING);
         reports(C, single, TrackerStatus.PINNED);
 
         assertThat(isReplicated(single)).isFalse();
+        assertThat(isReplicated(single.withAllocations(List.of(C)))).isFalse();
+        roles.put(Fakes.SELF, MemberState.Role.FOLLOWER);
         assertThat(isReplicated(single.withAllocations(List.of(C)))).isTrue();
     }
 

@@ -23,12 +23,12 @@ public interface PeerRemoval {
     /**
      * Begins a removal; reading the cursor does the work and may block. A reachable peer is drained first: it stays a member
      * until every pin that it holds has {@code replication_factor_min} complete copies elsewhere. An unreachable peer is
-     * removed at once. The cursor yields a value about once a second, and the result last.
+     * removed at once, unless it may have the only copy of a pin. The cursor yields a value about once a second, and the result last.
      *
-     * <p>The cursor fails with {@code NOT_ENOUGH_PEERS} and the number of pins at risk if the peer cannot be drained. After
+     * <p>The cursor fails with {@code NOT_ENOUGH_PEERS} and the number of pins at risk if they still need the peer. After
      * a failure, or if the cursor is closed early, the peer is still a member and moves that have begun still finish.
      *
-     * @param force remove a reachable peer at once, without draining it
+     * @param force remove the peer at once, whatever it holds
      */
     Cursor<Progress> start(PeerId peer, boolean force);
 

@@ -31,6 +31,12 @@ public interface PeerEvacuation {
     Job drain(PeerId peer, Runnable catchUp);
 
     /**
+     * Prepares the check that takes the place of a drain for an unreachable peer. It changes nothing, and fails unless each pin that the peer may
+     * hold has a complete copy on another member.
+     */
+    Job checkOtherCopies(PeerId peer);
+
+    /**
      * Prepares the allocation of a peer's pins to others, which does not wait for their copies.
      *
      * @param gone whether the peer is dropped from the pins at once; otherwise it stays allocated until others have them
@@ -45,7 +51,7 @@ public interface PeerEvacuation {
          * Takes one step, and may block.
          *
          * @return how long to pause before the next call
-         * @throws ClusterException {@code NOT_ENOUGH_PEERS} if the peer cannot be drained
+         * @throws ClusterException {@code NOT_ENOUGH_PEERS} if a pin still needs the peer
          */
         Duration advance();
 

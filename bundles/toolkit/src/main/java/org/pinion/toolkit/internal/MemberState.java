@@ -43,9 +43,14 @@ public record MemberState(PeerId peer, String name, Role role, boolean trusted, 
         return role != Role.REMOVED && role != Role.FOREIGN;
     }
 
+    /** Whether it is a member, or cannot be told from one. */
+    public boolean isMember() {
+        return role == Role.MEMBER || role == Role.UNDECLARED;
+    }
+
     /** Whether it may change the pin set, and this peer accepts those changes. */
     public boolean writes() {
-        return trusted && (role == Role.MEMBER || role == Role.UNDECLARED);
+        return trusted && isMember();
     }
 
     /** Whether it may be allocated pins and be sent their blocks. */
@@ -55,6 +60,6 @@ public record MemberState(PeerId peer, String name, Role role, boolean trusted, 
 
     /** Whether its copy counts towards the minimum of every pin that it holds. */
     public boolean counts() {
-        return mayHoldContent() && (role == Role.MEMBER || role == Role.UNDECLARED);
+        return mayHoldContent() && isMember();
     }
 }

@@ -14,6 +14,7 @@
 package org.pinion.toolkit.internal;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageStatus.MissingCopy;
@@ -46,6 +48,19 @@ public final class StorageRule {
     /** The copies that a {@code replication_factor_min} asks for at least; one if it stands for everywhere. */
     public static int minimum(int replicationMin) {
         return Math.max(1, replicationMin);
+    }
+
+    /**
+     * Those of the peers whose reports may cost a holder its copy. Anybody can run a follower, so its word releases no member's copy,
+     * unless the operator has confined the content to followers.
+     */
+    public static List<PeerId> witnesses(
+            Collection<PeerId> peers, PeerId holder, MembershipSnapshot members, ClusterSettings settings) {
+        boolean anyWillDo = !members.of(holder).isMember() || settings.pinOnly() == ClusterSettings.PinOnly.UNTRUSTED;
+        return peers.stream()
+                .filter(peer ->
+                        !peer.equals(holder) && (anyWillDo || members.of(peer).counts()))
+                .toList();
     }
 
     /**

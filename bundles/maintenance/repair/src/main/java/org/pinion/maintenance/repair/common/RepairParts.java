@@ -15,6 +15,7 @@ package org.pinion.maintenance.repair.common;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +45,9 @@ import org.pinion.spi.state.PinChanges;
 import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.OwnerLookup;
+import org.pinion.toolkit.internal.StorageRule;
 import org.pinion.toolkit.job.GroupScans;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobBuilder;
@@ -73,6 +76,7 @@ public final class RepairParts {
     public final GroupScans scans;
     public final CopySpace space;
     private final Parts parts;
+    private final Part<Members> members;
     private final Part<PinSizes> sizes;
 
     private final Part<EventLog> events;
@@ -93,6 +97,7 @@ public final class RepairParts {
         placement = parts.of(Placement.class);
         queries = new Queries(parts);
         names = parts.of(PeerNames.class);
+        members = parts.of(Members.class);
         sizes = parts.of(PinSizes.class);
         allocator = parts.of(Allocator.class);
         groups = parts.of(PinGroups.class);
@@ -117,6 +122,12 @@ public final class RepairParts {
     /** See {@link OwnerLookup#minimumCopies}. May block on the disk. */
     public int minimumCopies(Pin pin) {
         return OwnerMarks.isMarked(pin) ? owners.get().minimumCopies(pin) : PinNeed.min(pin);
+    }
+
+    /** See {@link StorageRule#witnesses}. */
+    public List<PeerId> witnesses(Collection<PeerId> peers, PeerId holder) {
+        return StorageRule.witnesses(
+                peers, holder, members.get().snapshot(), config.get().settings());
     }
 
     /** Whether a denylist blocks a pin, so that no peer could fetch a new copy. */

@@ -107,14 +107,14 @@ public final class DrainAudit implements AutoCloseable {
         this.scope = scope;
         listed = scope.everywhere.iterator();
         pins = parts.scans.pins(group -> group.key().isEverywhere());
-        others = witnesses(parts.self, peer, cluster);
+        others = witnesses(parts, peer, cluster);
     }
 
     /** The peers that are asked for a pin that is allocated everywhere; this peer first, because that is cheapest. */
-    public static List<PeerId> witnesses(PeerId self, PeerId leaving, ClusterSnapshot cluster) {
-        return cluster.online().stream()
-                .filter(member -> !member.equals(leaving) && cluster.isSettled(member))
-                .sorted(Comparator.comparing((PeerId member) -> !member.equals(self))
+    public static List<PeerId> witnesses(RepairParts parts, PeerId leaving, ClusterSnapshot cluster) {
+        return parts.witnesses(cluster.online(), leaving).stream()
+                .filter(cluster::isSettled)
+                .sorted(Comparator.comparing((PeerId member) -> !member.equals(parts.self))
                         .thenComparing(member -> !cluster.writers().contains(member))
                         .thenComparing(Comparator.naturalOrder()))
                 .limit(MAX_ASKED)
@@ -237,18 +237,17 @@ public final class DrainAudit implements AutoCloseable {
 
     /** Copies on other leaving peers count while they are allocated, because the drain of those peers sees to them. */
     private CompletionStage<Outcome> retainedCopy(Pin pin) {
-        return parts.mover
-                .get()
-                .survey(pin, pin.allocations())
-                .thenApply(survey -> byOthers(PinNeed.min(pin), survey, pin.allocations()));
+        List<PeerId> holders = parts.witnesses(pin.allocations(), peer);
+        return parts.mover.get().survey(pin, holders).thenApply(survey -> byOthers(PinNeed.min(pin), survey, holders));
     }
 
     private CompletionStage<Outcome> allocated(Pin pin) {
         if (scope.moving.contains(pin.cid())) {
             return CompletableFuture.completedFuture(Outcome.COPYING);
         }
-        List<PeerId> staying =
-                pin.allocations().stream().filter(cluster::isSettled).toList();
+        List<PeerId> staying = parts.witnesses(pin.allocations(), peer).stream()
+                .filter(cluster::isSettled)
+                .toList();
         return parts.mover.get().survey(pin, pin.allocations()).thenApply(survey -> {
             Outcome outcome = byOthers(PinNeed.min(pin), survey, staying);
             // A pin that is still allocated to the peer is not safe: the write that drops the peer is missing.

@@ -79,22 +79,28 @@ record AllocationPlan(List<PeerId> targets, List<PeerId> added, boolean optional
             staying.stream().filter(cluster.lost()::contains).forEach(replaceable::add);
             staying.removeAll(cluster.lost());
         }
+        // A follower's copy releases no member's, so a leaving member needs its minimum on other members.
+        boolean needsMembers = holders.stream()
+                .anyMatch(holder ->
+                        cluster.isEvacuating(holder) && cluster.writers().contains(holder));
         // Without a holder that has to go, only the order tells the targets of a move from its sources.
         staying.sort(Comparator.comparing((PeerId holder) -> !cluster.online().contains(holder))
+                .thenComparing(holder -> needsMembers && !cluster.writers().contains(holder))
                 .thenComparing(holder -> mandatory && survey.state(holder) != CopyState.COMPLETE));
         List<PeerId> targets = new ArrayList<>(staying.subList(0, Math.min(staying.size(), PinNeed.max(pin))));
 
         int count = refill ? PinNeed.wanted(pin) - targets.size() : 0;
         if (evacuating) {
             // An offline holder keeps its place, but cannot vouch for a copy that the leaving peer has.
-            count = Math.max(
-                    count,
-                    PinNeed.min(pin)
-                            - (int) targets.stream()
-                                    .filter(cluster.online()::contains)
-                                    .count());
+            count = Math.max(count, lacking(pin, targets, cluster.online()));
         }
-        List<PeerId> added = count > 0 ? chooser.choose(List.copyOf(targets), count) : List.of();
+        int asked = needsMembers ? Math.max(count, lacking(pin, targets, cluster.writers())) : count;
+        List<PeerId> added = new ArrayList<>();
+        for (PeerId peer : asked > 0 ? chooser.choose(List.copyOf(targets), asked) : List.<PeerId>of()) {
+            if (added.size() < count || cluster.writers().contains(peer)) {
+                added.add(peer);
+            }
+        }
         targets.addAll(added);
 
         // A holder without a replacement may still recover.
@@ -108,7 +114,12 @@ record AllocationPlan(List<PeerId> targets, List<PeerId> added, boolean optional
                     .filter(holder -> !targets.contains(holder) && survey.state(holder) != CopyState.UNKNOWN)
                     .forEach(targets::add);
         }
-        return new AllocationPlan(targets.isEmpty() ? holders : List.copyOf(targets), added, !mandatory);
+        return new AllocationPlan(targets.isEmpty() ? holders : List.copyOf(targets), List.copyOf(added), !mandatory);
+    }
+
+    private static int lacking(Pin pin, List<PeerId> targets, Set<PeerId> counting) {
+        return PinNeed.min(pin)
+                - (int) targets.stream().filter(counting::contains).count();
     }
 
     /** The plan of a proposed move, or with {@code cancelled} the way back from it. */

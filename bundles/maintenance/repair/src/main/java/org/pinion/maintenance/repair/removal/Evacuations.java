@@ -52,6 +52,11 @@ public final class Evacuations implements PeerEvacuation {
     }
 
     @Override
+    public PeerEvacuation.Job checkOtherCopies(PeerId peer) {
+        return new OnlyCopyCheck(this, peer);
+    }
+
+    @Override
     public PeerEvacuation.Job reallocate(PeerId peer, boolean gone, boolean drained) {
         return new Reallocation(this, peer, gone, drained);
     }

@@ -94,7 +94,7 @@ final class Reallocation implements PeerEvacuation.Job {
                         parts.mover.get(),
                         pin,
                         parts.minimumCopies(pin),
-                        DrainAudit.witnesses(parts.self, peer, cluster),
+                        DrainAudit.witnesses(parts, peer, cluster),
                         peer)
                 : parts.mover.get().survey(pin, pin.allocations());
     }

@@ -250,7 +250,8 @@ final class RemovalDrain implements PeerEvacuation.Job {
         return new ClusterException(
                 ErrorCode.NOT_ENOUGH_PEERS,
                 peer + " was not removed: " + ReportTexts.pins(atRisk)
-                        + " would have fewer complete copies than replication_factor_min, for example " + example
+                        + " would have fewer complete copies than replication_factor_min on the other members, for example "
+                        + example
                         + ", because " + reason + "; --force removes the peer regardless, which can lose content");
     }
 

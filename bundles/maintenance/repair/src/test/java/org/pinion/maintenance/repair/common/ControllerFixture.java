@@ -13,6 +13,7 @@
  */
 package org.pinion.maintenance.repair.common;
 
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.peer;
 import static org.pinion.spi.placement.CopyState.COMPLETE;
@@ -30,11 +31,13 @@ import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
+import org.pinion.itests.testkit.fakes.TestSettings;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.maintenance.repair.peers.Departure;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
@@ -43,6 +46,9 @@ import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.state.PinChanges;
 import org.pinion.spi.state.PinGroups;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.MemberState;
+import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.MembershipSnapshot;
 
 /** What the controller on peer A sees of five peers. The test decides what they report; the simulator runs real ones. */
 public abstract class ControllerFixture {
@@ -81,6 +87,14 @@ public abstract class ControllerFixture {
         services.put(PinGroups.class, state);
         services.put(PinChanges.class, state);
         services.put(Placement.class, () -> view);
+        services.put(ClusterConfig.class, TestSettings::cluster);
+        MembershipSnapshot members = stub(MembershipSnapshot.class, Map.of("of", peer -> member((PeerId) peer[0])));
+        services.put(Members.class, stub(Members.class, Map.of("snapshot", none -> members)));
+    }
+
+    private MemberState member(PeerId peer) {
+        MemberState.Role role = followers.contains(peer) ? MemberState.Role.FOLLOWER : MemberState.Role.MEMBER;
+        return new MemberState(peer, peer.toString(), role, true, online.contains(peer), "");
     }
 
     protected void drain(PeerId peer) {

@@ -121,9 +121,11 @@ class DrainAuditTest extends ControllerFixture {
     }
 
     @Test
-    void thisPeerIsAskedFirstAndFollowersLast() {
-        followers.add(A);
-        assertThat(DrainAudit.witnesses(D, C, cluster())).containsExactly(D, B, A);
+    void thisPeerIsAskedFirstAndAFollowerOnlyForAnotherFollower() {
+        followers.add(B);
+        assertThat(DrainAudit.witnesses(parts, C, cluster())).containsExactly(A, D);
+        followers.add(C);
+        assertThat(DrainAudit.witnesses(parts, C, cluster())).containsExactly(A, D, B);
     }
 
     @Test
