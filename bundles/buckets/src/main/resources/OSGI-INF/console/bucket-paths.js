@@ -24,7 +24,7 @@
  * @property {number} [objects]
  * @property {number} [bytes]
  * @property {string} [public_access]
- * @property {{prefix: string, listing?: boolean}[]} [grants]
+ * @property {{prefix: string, reading?: boolean, listing?: boolean}[]} [grants]
  */
 /** @typedef {{key: string, cid?: string, bytes?: number, updated?: string, public_access?: string}} Item an object, or a folder, which has no CID */
 

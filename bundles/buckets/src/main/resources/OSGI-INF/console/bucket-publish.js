@@ -47,14 +47,16 @@ function accessParameters({scope, prefixes, listing}) {
  * @returns {Promise<void>} when the dialog has closed
  */
 export function openPublicAccess({name, grants = [], public_access: access}, prefix) {
-  const open = [...new Set(grants.map((grant) => grant.prefix))];
+  // A grant that only lists must not be offered, because saving it would open the objects.
+  const readable = grants.filter((grant) => grant.reading);
+  const open = [...new Set(readable.map((grant) => /(^|\/)$/.test(grant.prefix) ? grant.prefix : `${grant.prefix}*`))];
   const current = open.length === 0 ? 'private' : open.includes('') ? 'public' : 'prefixes';
   const scope = h('select', {name: 'scope', onchange: () => explain()}, SCOPES.map(([value, text]) => h('option', {value, selected: value === current}, text)));
-  const folders = h('label', null, 'Folders or other beginnings of keys, one on each line',
+  const folders = h('label', null, 'Folders, or beginnings of keys such as img-*, one on each line',
       h('textarea', {name: 'prefixes', rows: 3, spellcheck: 'false', placeholder: 'media/', value: current === 'prefixes' ? open.join('\n') : prefix}));
   const endpoint = h('div', {class: 'options'});
   const details = h('div', {class: 'options'}, folders,
-      h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'listing', checked: grants.length > 0 && grants.every((grant) => grant.listing)}), 'Anybody may also list their keys'),
+      h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'listing', checked: readable.length > 0 && readable.every((grant) => grant.listing)}), 'Anybody may also list their keys'),
       endpoint);
   const explain = () => {
     details.hidden = scope.value === 'private';

@@ -128,7 +128,7 @@ record BucketEndpoints(BucketCatalog catalog) {
                         .distinct()
                         .toList(),
                 PublicAccess.describe(grants),
-                PublicAccess.isAllowed(view.reader(), view.row()),
+                PublicAccess.allowance(view.reader(), view.row()) == PublicAccess.Allowance.ANY,
                 message);
     }
 

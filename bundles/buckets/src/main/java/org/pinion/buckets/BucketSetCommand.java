@@ -16,6 +16,8 @@ package org.pinion.buckets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.pinion.buckets.PublicAccess.Allowance;
+import org.pinion.buckets.api.KeyPrefixes;
 import org.pinion.buckets.api.PublicGrant;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.buckets.BucketInfo;
@@ -51,17 +53,19 @@ final class BucketSetCommand {
                         Parameter.query(
                                 "public-prefix",
                                 ApiSchema.arrayOf(ApiSchema.STRING),
-                                "Let anybody read the objects with this prefix over S3"),
+                                "Let anybody read the objects in this folder over S3, or with PREFIX* those whose keys begin so"),
                         flag("public-listing", "With --public or --public-prefix, also let anybody list those keys"),
                         flag("private", "End all public reading of the bucket"),
-                        flag("allow-public", "As an administrator, let the bucket be public in a private cluster"),
+                        flag(
+                                "allow-public",
+                                "As an administrator, let the bucket's user make it public in a private cluster"),
                         flag("disallow-public", "As an administrator, withdraw that and end all public reading"))
                 .response(Documents.json(BucketInfo.class))
                 .command(EndpointCommand.of("buckets set", "name")
                         .describedAs("--min-copies and --max-copies go together, and need the role manage.\n\n"
                                 + "--public and --public-prefix replace whatever was public in the bucket, also by its ACL or"
-                                + " policy. In a private cluster they need an earlier --allow-public, or an administrator,"
-                                + " who thereby allows it.")
+                                + " policy. In a private cluster they need an administrator, or an earlier --allow-public."
+                                + " Without that, the bucket's user can only narrow or close what is public.")
                         .example("{} --min-copies 3 --max-copies 3 backups", "makes each write wait for three copies")
                         .example("{} --public-prefix media/ site", "lets anybody read the objects in the folder media")
                         .example("{} --private site", "closes the bucket again")
@@ -92,8 +96,12 @@ final class BucketSetCommand {
         // In a public cluster an allowance would keep the bucket open after the cluster has been made private.
         boolean impliesAllowance = !prefixesOf(call).isEmpty()
                 && caller.role().includes(Role.ADMIN)
+                && asked.allowance() == null
+                && PublicAccess.allowance(view.reader(), view.row()) != Allowance.ANY
                 && !access.isClusterPublic(view.reader());
-        PublicAccess.Change change = impliesAllowance ? new PublicAccess.Change(asked.grants(), true) : asked;
+        PublicAccess.Change change =
+                impliesAllowance ? new PublicAccess.Change(asked.grants(), Allowance.PRESENT) : asked;
+        requireFolders(session, call);
         List<String> results = new ArrayList<>();
         if (min != 0) {
             access.check(view.reader(), view.row(), rights, change);
@@ -114,23 +122,40 @@ final class BucketSetCommand {
         if (!open.isEmpty()) {
             return "is public over S3: anybody may " + open;
         }
-        return PublicAccess.isAllowed(view.reader(), view.row()) || access.isClusterPublic(view.reader())
+        return PublicAccess.allowance(view.reader(), view.row()) == Allowance.ANY
+                        || access.isClusterPublic(view.reader())
                 ? "is private, and its user may make it public"
                 : "is private";
     }
 
     private static List<String> prefixesOf(EndpointCall call) {
-        return call.flag("public") ? List.of("") : call.texts("public-prefix");
+        return call.flag("public")
+                ? List.of("")
+                : call.texts("public-prefix").stream()
+                        .map(typed -> KeyPrefixes.parse("--public-prefix", typed))
+                        .toList();
+    }
+
+    /** The key of an object would be taken for a folder, and open nothing. */
+    private static void requireFolders(BucketSession session, EndpointCall call) {
+        for (String typed : call.texts("public-prefix")) {
+            require(
+                    typed.endsWith("/")
+                            || typed.endsWith("*")
+                            || session.find(typed).isEmpty(),
+                    "--public-prefix " + typed + " is an object; write " + typed + "* for all keys that begin so, or "
+                            + typed + "/ for a folder");
+        }
     }
 
     private static PublicAccess.Change changeOf(EndpointCall call) {
+        // An unset variable in a script must not open the whole bucket.
+        require(!call.texts("public-prefix").contains(""), "--public-prefix is empty; --public opens the whole bucket");
         List<String> prefixes = prefixesOf(call);
         boolean allows = call.flag("allow-public");
         boolean disallows = call.flag("disallow-public");
         boolean closes = call.flag("private") || disallows;
         boolean lists = call.flag("public-listing");
-        // An unset variable in a script must not open the whole bucket.
-        require(!call.texts("public-prefix").contains(""), "--public-prefix is empty; --public opens the whole bucket");
         require(
                 !call.flag("public") || call.texts("public-prefix").isEmpty(),
                 "give either --public or --public-prefix");
@@ -146,7 +171,7 @@ final class BucketSetCommand {
                 closes || !grants.isEmpty()
                         ? Map.of(PublicGrant.Origin.ACL, List.of(), PublicGrant.Origin.POLICY, grants)
                         : Map.of(),
-                allows || disallows ? Boolean.valueOf(allows) : null);
+                allows ? Allowance.ANY : disallows ? Allowance.NONE : null);
     }
 
     private static void require(boolean holds, String advice) {

@@ -73,6 +73,10 @@ record KeyScope(List<String> prefixes) {
         return prefixes.stream().anyMatch(key::startsWith);
     }
 
+    boolean covers(KeyScope other) {
+        return other.prefixes.stream().allMatch(this::covers);
+    }
+
     /** Those of its keys that begin with a prefix. */
     KeyScope below(String prefix) {
         return new KeyScope(

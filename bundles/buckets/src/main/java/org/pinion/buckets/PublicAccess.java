@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.buckets.SettingRow.Kind;
 import org.pinion.buckets.api.BucketException;
+import org.pinion.buckets.api.KeyPrefixes;
 import org.pinion.buckets.api.PublicGrant;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -43,22 +44,33 @@ import org.pinion.toolkit.table.Commit;
  */
 record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<AuditLog> audit)
         implements PublicBuckets {
+    private static final String ANY_GRANT = "any";
+
+    /** What an administrator lets be public in a bucket of a private cluster. */
+    enum Allowance {
+        NONE,
+        /** What is open now, which the bucket's user can only narrow. */
+        PRESENT,
+        /** Whatever the bucket's user opens. */
+        ANY
+    }
+
     /**
      * What a command or a request changes.
      *
      * @param grants the new ones of each origin that is replaced
-     * @param allowance whether the bucket may be public in a private cluster; null if that stays
+     * @param allowance the new one; null if no administrator sets it
      */
     record Change(
             Map<PublicGrant.Origin, List<PublicGrant>> grants,
-            @Nullable Boolean allowance) {}
+            @Nullable Allowance allowance) {}
 
     /** The grants that count now. */
     List<PublicGrant> grants(BucketReader reader, BucketRow row) {
-        List<PublicGrant> stored = Stream.of(PublicGrant.Origin.values())
-                .flatMap(origin -> stored(reader, row, origin).stream())
-                .toList();
-        return stored.isEmpty() || isAllowed(reader, row) || isClusterPublic(reader) ? stored : List.of();
+        List<PublicGrant> stored = storedAfter(reader, row, Map.of());
+        return stored.isEmpty() || allowance(reader, row) != Allowance.NONE || isClusterPublic(reader)
+                ? stored
+                : List.of();
     }
 
     /** Those of them that concern some keys. */
@@ -71,16 +83,53 @@ record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<Au
     private static List<PublicGrant> stored(BucketReader reader, BucketRow row, PublicGrant.Origin origin) {
         return find(reader, row, Kind.of(origin)).stream()
                 .flatMap(setting -> setting.grants().stream())
-                .map(grant -> new PublicGrant(grant.prefix(), grant.reading(), grant.listing(), origin))
+                .map(grant -> new PublicGrant(
+                        prefixOf(reader, row, grant),
+                        grant.reading() && origin != PublicGrant.Origin.ACL,
+                        grant.listing(),
+                        origin))
                 .toList();
+    }
+
+    private static List<PublicGrant> storedAfter(
+            BucketReader reader, BucketRow row, Map<PublicGrant.Origin, List<PublicGrant>> replaced) {
+        return Stream.of(PublicGrant.Origin.values())
+                .flatMap(origin ->
+                        Objects.requireNonNullElseGet(replaced.get(origin), () -> stored(reader, row, origin)).stream())
+                .toList();
+    }
+
+    /** A grant without the mark {@code literal} is either from {@code buckets set}, or from a policy, whose text has the asterisk. */
+    private static String prefixOf(BucketReader reader, BucketRow row, SettingRow.Grant grant) {
+        String meant = KeyPrefixes.parseStored(grant.prefix());
+        if (grant.literal() != null || !grant.reading() || meant.equals(grant.prefix())) {
+            return grant.prefix();
+        }
+        String resource = ":" + row.bucket().name() + "/" + grant.prefix() + "*\"";
+        return BucketSettings.note(reader, row, "s3-policy").orElse("").contains(resource) ? grant.prefix() : meant;
     }
 
     private static Optional<SettingRow> find(BucketReader reader, BucketRow row, Kind kind) {
         return reader.settings().get(kind.start(row.id())).filter(setting -> setting.appliesTo(row));
     }
 
-    static boolean isAllowed(BucketReader reader, BucketRow row) {
-        return find(reader, row, Kind.ALLOWANCE).isPresent();
+    static Allowance allowance(BucketReader reader, BucketRow row) {
+        return find(reader, row, Kind.ALLOWANCE)
+                .map(setting -> ANY_GRANT.equals(setting.note()) ? Allowance.ANY : Allowance.PRESENT)
+                .orElse(Allowance.NONE);
+    }
+
+    /** The allowance that a change leaves. One for the present grants ends when they do, or when the change opens more. */
+    private static Allowance allowanceAfter(BucketReader reader, BucketRow row, Change change) {
+        Allowance before = allowance(reader, row);
+        if (change.allowance() != null || before != Allowance.PRESENT) {
+            return Objects.requireNonNullElse(change.allowance(), before);
+        }
+        List<PublicGrant> present = storedAfter(reader, row, Map.of());
+        List<PublicGrant> next = storedAfter(reader, row, change.grants());
+        boolean narrows =
+                readable(present).covers(readable(next)) && listable(present).covers(listable(next));
+        return narrows && !next.isEmpty() ? Allowance.PRESENT : Allowance.NONE;
     }
 
     /** The records may have a mark that this peer has yet to adopt. A cluster with a swarm key is not public either. */
@@ -120,11 +169,7 @@ record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<Au
         if (change.grants().values().stream().allMatch(List::isEmpty)) {
             return;
         }
-        int count = Stream.of(PublicGrant.Origin.values())
-                .mapToInt(origin -> change.grants()
-                        .getOrDefault(origin, stored(reader, row, origin))
-                        .size())
-                .sum();
+        int count = storedAfter(reader, row, change.grants()).size();
         if (count > PublicGrant.MAX_GRANTS) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
@@ -132,7 +177,7 @@ record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<Au
                             + "; use a common prefix");
         }
         change.grants().forEach((origin, grants) -> checkGrants(row, origin, grants));
-        if (!Objects.requireNonNullElse(change.allowance(), isAllowed(reader, row)) && !isClusterPublic(reader)) {
+        if (allowanceAfter(reader, row, change) == Allowance.NONE && !isClusterPublic(reader)) {
             throw new BucketException(
                     BucketException.Reason.ACCESS_DENIED,
                     "this cluster is private, so an administrator has to allow public reading first, with"
@@ -149,6 +194,11 @@ record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<Au
                         "the grant of \"" + grant.prefix() + "\" must have the origin " + origin
                                 + ", and allow reading or listing");
             }
+            if (origin == PublicGrant.Origin.ACL && grant.allowsReading()) {
+                throw new ClusterException(
+                        ErrorCode.BAD_REQUEST,
+                        "a bucket's ACL can only allow listing; open objects with the origin POLICY");
+            }
         }
         toRow(row, grants).requireFit("the public prefixes");
     }
@@ -157,8 +207,8 @@ record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<Au
         return SettingRow.of(
                 row,
                 grants.stream()
-                        .map(grant ->
-                                new SettingRow.Grant(grant.prefix(), grant.allowsReading(), grant.allowsListing()))
+                        .map(grant -> new SettingRow.Grant(
+                                grant.prefix(), grant.allowsReading(), grant.allowsListing(), true))
                         .toList(),
                 List.of());
     }
@@ -168,9 +218,21 @@ record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<Au
         check(reader, row, rights, change);
         Commit commit = settings.begin(reader, row);
         List<String> acts = new ArrayList<>();
-        if (change.allowance() != null) {
-            replace(commit, reader, row, Kind.ALLOWANCE, change.allowance() ? toRow(row, List.of()) : null);
-            acts.add(change.allowance() ? "public reading is allowed" : "public reading is disallowed");
+        Allowance allowance = allowanceAfter(reader, row, change);
+        if (change.allowance() != null || allowance != allowance(reader, row)) {
+            replace(
+                    commit,
+                    reader,
+                    row,
+                    Kind.ALLOWANCE,
+                    switch (allowance) {
+                        case NONE -> null;
+                        case PRESENT -> toRow(row, List.of());
+                        case ANY -> SettingRow.ofNote(row, ANY_GRANT);
+                    });
+            if (allowance != Allowance.PRESENT) {
+                acts.add(allowance == Allowance.ANY ? "public reading is allowed" : "public reading is disallowed");
+            }
         }
         new TreeMap<>(change.grants()).forEach((origin, grants) -> {
             replace(commit, reader, row, Kind.of(origin), grants.isEmpty() ? null : toRow(row, grants));

@@ -44,7 +44,7 @@ record SettingRow(
     enum Kind {
         ACL,
         POLICY,
-        /** An administrator allows public reading while the row exists. */
+        /** The grants count in a private cluster while the row exists. Its note says whether the user may add some. */
         ALLOWANCE,
         /** Its key ends with the note's name. */
         NOTE,
@@ -64,8 +64,16 @@ record SettingRow(
         }
     }
 
-    /** A {@link PublicGrant} without its origin. */
-    record Grant(String prefix, boolean reading, boolean listing) {}
+    /**
+     * A {@link PublicGrant} without its origin.
+     *
+     * @param literal true if the keys begin with exactly that prefix; null if it is stored as it was typed
+     */
+    record Grant(
+            String prefix,
+            boolean reading,
+            boolean listing,
+            @DocumentField(optional = true) @Nullable Boolean literal) {}
 
     /** A {@link LifecycleRule} without its default values, so that many fit into one row. */
     record Rule(

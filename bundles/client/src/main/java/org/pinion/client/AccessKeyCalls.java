@@ -29,7 +29,7 @@ public final class AccessKeyCalls {
      * @param user to whom the key and its buckets belong; empty for the caller
      * @param role any but that of an administrator
      * @param buckets the only buckets that it opens, at most 100; empty for all that the user and the role allow
-     * @param prefix with which the only keys begin that it opens in those buckets; empty for all
+     * @param prefix the only folder that it opens in those buckets, or the beginning of keys with an asterisk, such as {@code db-*}; empty for all
      */
     public record Scope(String user, Role role, List<String> buckets, String prefix) {
         /** A scope of whole buckets. */

@@ -100,7 +100,7 @@ public final class BucketCalls {
      * Lets anybody read objects over S3, in place of whatever was public in the bucket. A private cluster needs an administrator for that, or
      * {@link #allowPublic}.
      *
-     * @param prefixes with which their keys begin; at least one, and none is empty
+     * @param prefixes at least one; each is a folder, such as {@code media}, or the beginning of keys with an asterisk, such as {@code img-*}
      * @param listing whether anybody may also list those keys
      */
     public BucketInfo makePublic(String bucket, List<String> prefixes, boolean listing) {
@@ -125,7 +125,7 @@ public final class BucketCalls {
                 .one(BucketInfo.class);
     }
 
-    /** Lets a bucket be public in a private cluster, or withdraws that and closes the bucket. It needs an administrator. */
+    /** Lets a bucket's user make it public in a private cluster, or withdraws that and closes the bucket. It needs an administrator. */
     public BucketInfo allowPublic(String bucket, boolean isAllowed) {
         return calls.request("POST", "/buckets/{name}", bucket)
                 .with(isAllowed ? "allow-public" : "disallow-public", true)

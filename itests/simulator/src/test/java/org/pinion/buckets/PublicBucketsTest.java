@@ -21,14 +21,17 @@ import static org.pinion.buckets.BucketCluster.assertDenied;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.pinion.buckets.api.Bucket;
@@ -43,6 +46,7 @@ import org.pinion.itests.simulator.SimulatedClient;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.json.document.Documents;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.AuditLog;
@@ -59,7 +63,8 @@ import org.pinion.toolkit.claim.Claims;
 /** Anybody reads what has been opened, and nothing else. */
 class PublicBucketsTest {
     private static final List<PublicGrant> MEDIA = List.of(new PublicGrant("media/", true, false, Origin.POLICY));
-    private static final List<PublicGrant> ALL = List.of(new PublicGrant("", true, true, Origin.ACL));
+    private static final List<PublicGrant> ALL = List.of(new PublicGrant("", true, true, Origin.POLICY));
+    private static final List<PublicGrant> LISTING = List.of(new PublicGrant("", false, true, Origin.ACL));
 
     @AutoClose
     private BucketCluster buckets;
@@ -129,9 +134,10 @@ class PublicBucketsTest {
         assertThat(anonymous(2).list(below("media/")).items()).hasSize(1);
         assertDenied(() -> anonymous(2).list(below("media")));
 
-        buckets.open(1).setPublicGrants(Origin.ACL, ALL);
+        buckets.open(1).setPublicGrants(Origin.ACL, LISTING);
         buckets.open(1).setPublicGrants(Origin.POLICY, List.of());
-        assertThat(buckets.open(2).publicGrants()).isEqualTo(ALL);
+        assertThat(buckets.open(2).publicGrants()).isEqualTo(LISTING);
+        assertDenied(() -> anonymous(2).find("media/a"));
         buckets.open(1).setPublicGrants(Origin.ACL, List.of());
         assertClosed();
     }
@@ -140,7 +146,7 @@ class PublicBucketsTest {
     void anAnonymousCallerCanDoNothingElseAndLearnsNoNames() throws IOException {
         start(Mode.CRDT, false);
         buckets.buckets(0).create(ADA, "closed");
-        buckets.open(0).setPublicGrants(Origin.ACL, ALL);
+        buckets.open(0).setPublicGrants(Origin.POLICY, ALL);
         OpenBucket open = anonymous(1);
 
         for (Method method : OpenBucket.class.getMethods()) {
@@ -185,6 +191,110 @@ class PublicBucketsTest {
         assertClosed();
     }
 
+    @ParameterizedTest
+    @CsvSource({"media, media/", "media/, media/", "media/*, media/", "media*, media", "media-*, media-"})
+    void aPrefixIsAFolderUnlessAnAsteriskFollowsIt(String typed, String opened) throws IOException {
+        start(Mode.CRDT, false);
+
+        set(ada(), "public-prefix=" + typed);
+
+        assertThat(buckets.open(1).publicGrants()).containsExactly(new PublicGrant(opened, true, false, Origin.POLICY));
+    }
+
+    /** Writes a setting in the form of release 0.4.0. */
+    private void store(String kind, String grants, String more) {
+        BucketRow row = new BucketRow(buckets.open(0).bucket(), false);
+        String json = new String(Documents.toJson(SettingRow.of(row, List.of(), List.of())), StandardCharsets.UTF_8)
+                .replace("\"grants\":[]", "\"grants\":[" + grants + "]" + more);
+        buckets.tables(0)
+                .settings()
+                .put(
+                        row.id() + "/" + kind,
+                        Documents.fromJson(json.getBytes(StandardCharsets.UTF_8), SettingRow.class));
+    }
+
+    private static String storedGrant(String prefix, boolean listing) {
+        return "{\"prefix\":\"" + prefix + "\",\"reading\":true,\"listing\":" + listing + "}";
+    }
+
+    private List<String> publicAccess() {
+        return ada().column("public_access", "BucketList");
+    }
+
+    @Test
+    void storedGrantsOpenWhatWasMeant() throws IOException {
+        start(Mode.CRDT, false);
+
+        Map.of("media", "media/*", "media/*", "media/*", "img-", "img-*", "", "*", "*", "**")
+                .forEach((stored, opened) -> {
+                    store("policy", storedGrant(stored, false), "");
+                    assertThat(publicAccess()).as(stored).containsExactly("read " + opened);
+                });
+
+        store("policy", storedGrant("media", false), "");
+        buckets.open(0).setNote("s3-policy", "{\"Resource\": \"arn:aws:s3:::photos/media*\"}");
+        assertThat(publicAccess()).as("a policy has its asterisk").containsExactly("read media*");
+
+        store("policy", "", "");
+        store("acl", storedGrant("", true), "");
+        assertThat(publicAccess()).containsExactly("list *");
+    }
+
+    @Test
+    void aStoredAllowanceKeepsWhatIsOpenAndOpensNoMore() throws IOException {
+        start(Mode.CRDT, true);
+        store("policy", storedGrant("media/", false), "");
+        store("allowance", "", "");
+
+        assertThat(anonymous(0).find("media/a")).isPresent();
+        assertDenied(() -> set(ada(), "public=true"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Mode.class)
+    void anAdministratorWhoOpensAFolderLetsTheUserOpenNoMore(Mode mode) throws IOException {
+        start(mode, true);
+        set(admin(), "public-prefix=media/");
+
+        assertDenied(() -> set(ada(), "public=true"));
+        assertDenied(() -> set(ada(), "public-prefix=media/", "public-listing=true"));
+        assertDenied(() -> buckets.open(1).setPublicGrants(Origin.ACL, LISTING));
+        assertThat(set(ada(), "public-prefix=media/a*"))
+                .isEqualTo("photos is public over S3: anybody may read media/a*");
+        assertThat(anonymous(2).find("media/a")).isPresent();
+
+        assertThat(set(admin(), "private=true")).isEqualTo("photos is private");
+        assertDenied(() -> set(ada(), "public=true"));
+        assertDenied(() -> set(ada(), "public-prefix=media/a*"));
+        assertClosed();
+    }
+
+    @Test
+    void anExplicitAllowanceOutlastsWhatAnAdministratorOpensAndCloses() throws IOException {
+        start(Mode.CRDT, true);
+        set(admin(), "allow-public=true");
+        set(admin(), "public-prefix=media/");
+        set(admin(), "private=true");
+
+        set(ada(), "public=true");
+
+        assertThat(anonymous(2).find("secret")).isPresent();
+    }
+
+    @Test
+    void whatAUserOpensWhileTheClusterIsPublicClosesWithItDespiteAnEarlierFolder() throws IOException {
+        start(Mode.CRDT, false);
+        admin().call("SetPolicy", "key=cluster.private", "value=true");
+        set(admin(), "public-prefix=media/");
+        admin().call("SetPolicy", "key=cluster.private", "value=false");
+        cluster.settle();
+        set(ada(), "public=true");
+
+        admin().call("SetPolicy", "key=cluster.private", "value=true");
+
+        assertClosed();
+    }
+
     @Test
     void aClusterWithASwarmKeyIsNotPublic() throws IOException {
         start(Mode.CRDT, false, "cd".repeat(32));
@@ -196,7 +306,8 @@ class PublicBucketsTest {
     void makingTheClusterPrivateClosesABucketUntilAnAdministratorOpensIt(Mode mode) throws IOException {
         start(mode, false);
         set(admin(), "public-prefix=other/");
-        buckets.open(0).setPublicGrants(Origin.ACL, ALL);
+        buckets.open(0).setPublicGrants(Origin.ACL, LISTING);
+        buckets.open(0).setPublicGrants(Origin.POLICY, ALL);
 
         admin().call("SetPolicy", "key=cluster.private", "value=true");
         assertClosed();
@@ -205,12 +316,13 @@ class PublicBucketsTest {
                 .isEqualTo("photos is public over S3: anybody may read media/*");
         assertThat(anonymous(1).find("media/a")).isPresent();
         assertDenied(() -> anonymous(1).find("secret"));
+        assertDenied(() -> anonymous(1).list(below("")));
     }
 
     @Test
     void aMarkInTheRecordsClosesABucketBeforeThePeerHasAdoptedIt() throws IOException {
         start(Mode.CRDT, false);
-        buckets.open(0).setPublicGrants(Origin.ACL, ALL);
+        buckets.open(0).setPublicGrants(Origin.POLICY, ALL);
         cluster.peer(2).override(LocalPrivacy.class, "marks", none -> PrivacyMarks.NONE);
         assertThat(anonymous(2).find("secret")).isPresent();
 
@@ -222,7 +334,7 @@ class PublicBucketsTest {
     @Test
     void aConcurrentChangeOfTheBucketDoesNotReopenIt() throws IOException {
         start(Mode.CRDT, false);
-        buckets.open(0).setPublicGrants(Origin.ACL, ALL);
+        buckets.open(0).setPublicGrants(Origin.POLICY, ALL);
         cluster.peer(1).clockOffset = Duration.ofMinutes(30);
         buckets.beforeCommit(1, BucketTables.BUCKETS, () -> set(ada(), "private=true"));
 
@@ -236,7 +348,7 @@ class PublicBucketsTest {
     @EnumSource(Mode.class)
     void aPeerThatWasOfflineOrIsCutOffServesNothingThatWasClosed(Mode mode) throws IOException {
         start(mode, false);
-        buckets.open(0).setPublicGrants(Origin.ACL, ALL);
+        buckets.open(0).setPublicGrants(Origin.POLICY, ALL);
         cluster.settle();
         cluster.partition(2);
         cluster.run(Duration.ofSeconds(30));
@@ -254,7 +366,7 @@ class PublicBucketsTest {
     @EnumSource(Mode.class)
     void aFullClusterCanNarrowAndClose(Mode mode) throws IOException {
         start(mode, false);
-        buckets.open(0).setPublicGrants(Origin.ACL, ALL);
+        buckets.open(0).setPublicGrants(Origin.POLICY, ALL);
         cluster.settle();
         cluster.peers.forEach(peer -> peer.diskFull = true);
 
@@ -273,7 +385,7 @@ class PublicBucketsTest {
         assertDenied(() -> anonymous(2));
         OpenBucket bucket = buckets.buckets(2).open(user, BUCKET);
         assertThat(bucket.lifecycle()).isEmpty();
-        assertDenied(() -> bucket.setPublicGrants(Origin.ACL, ALL));
+        assertDenied(() -> bucket.setPublicGrants(Origin.POLICY, ALL));
     }
 
     private void emptyTheBucket() {
@@ -391,6 +503,12 @@ class PublicBucketsTest {
                 "allow-public=true disallow-public=true",
                 "public=true public-prefix=a",
                 "public-listing=true",
+                "public-prefix=*",
+                "public-prefix=/*",
+                "public-prefix=/media",
+                "public-prefix=media/*.jpg",
+                "public-prefix=s3://photos/media",
+                "public-prefix=secret",
                 "min-copies=3 max-copies=1 public=true",
                 "min-copies=1 max-copies=1 public-prefix=" + "x".repeat(1025))) {
             assertThatThrownBy(() -> set(admin(), options.split(" ")), options).isInstanceOf(ClusterException.class);

@@ -43,7 +43,7 @@ public interface OpenBucket {
     List<PublicGrant> publicGrants();
 
     /**
-     * Replaces the grants of one origin. It needs the role {@code own} in the whole bucket. In a private cluster, adding one is refused with {@code
+     * Replaces the grants of one origin. It needs the role {@code own} in the whole bucket. In a private cluster, opening more is refused with {@code
      * ACCESS_DENIED} unless an administrator has allowed it for this bucket.
      */
     void setPublicGrants(PublicGrant.Origin origin, List<PublicGrant> grants);

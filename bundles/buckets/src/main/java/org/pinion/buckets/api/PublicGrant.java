@@ -27,7 +27,7 @@ public record PublicGrant(String prefix, boolean allowsReading, boolean allowsLi
 
     /** S3 replaces a bucket's ACL and its policy separately. */
     public enum Origin {
-        /** The canned ACL {@code public-read} of the bucket. */
+        /** The canned ACL {@code public-read} of the bucket. As in S3, it allows only listing. */
         ACL,
         /** A bucket policy, or the command {@code buckets set}. */
         POLICY

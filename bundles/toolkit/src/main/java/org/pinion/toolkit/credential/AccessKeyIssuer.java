@@ -36,7 +36,7 @@ public interface AccessKeyIssuer {
             Parameter.query(
                     "prefix",
                     ApiSchema.STRING,
-                    "Limit the key to the objects of its buckets whose keys begin with this"));
+                    "Limit the key to this folder of its buckets, or with PREFIX* to the objects whose keys begin so"));
 
     /**
      * A new key.

@@ -130,6 +130,7 @@ record BucketFeatureScenarios(TestPeer admin, S3Client writer, S3Client reader, 
 
         writer.putBucketAcl(set -> set.bucket(bucket).acl(BucketCannedACL.PUBLIC_READ));
         assertThat(anonymous("GET", "/").body()).contains("<Key>secret</Key>").doesNotContain("<Owner>");
+        assertThat(anonymous("GET", "/secret").statusCode()).isEqualTo(403);
         assertThat(reader.getBucketAcl(get -> get.bucket(bucket)).grants()).hasSize(2);
 
         admin.ctl("buckets", "set", "--private", bucket).expectSuccess();

@@ -192,7 +192,7 @@ final class NamedObjectScenarios {
     }
 
     private void showWhatIsPublic(Browser browser) {
-        String[] open = {"buckets", "set", "--public-prefix", "2024/", "--public-prefix", "x", bucket};
+        String[] open = {"buckets", "set", "--public-prefix", "2024/", "--public-prefix", "x*", bucket};
         assertThat(asUser(token, open).toString()).contains("buckets set --allow-public " + bucket);
         peer.ctl("buckets", "set", "--allow-public", bucket).expectSuccess();
         assertThat(asUser(token, "buckets", "set", "--public-prefix", "", bucket)
@@ -218,7 +218,7 @@ final class NamedObjectScenarios {
             BucketCalls buckets = client.buckets();
             assertThat(buckets.makePublic(bucket, true).grants()).containsExactly(new BucketGrant("", true, true));
             assertThat(buckets.makePublic(bucket, List.of("a b"), false).publicAccess())
-                    .isEqualTo("read a b*");
+                    .isEqualTo("read a b/*");
             assertThat(buckets.makePrivate(bucket).grants()).isEmpty();
             assertThat(buckets.allowPublic(bucket, false).publicAllowed()).isFalse();
         }

@@ -84,6 +84,22 @@ class OwnAccessKeysTest {
         assertThat(key.role()).isEqualTo(Role.ADD);
     }
 
+    private String limitOf(String key) {
+        return SimulatedKeys.authenticate(peers.peer(0), key).attributes().get(Buckets.ONLY);
+    }
+
+    @Test
+    void thePrefixOfAKeyIsAFolderUnlessAnAsteriskFollowsIt() {
+        Map.of("laptop", "laptop/", "laptop/", "laptop/", "laptop/*", "laptop/", "laptop*", "laptop")
+                .forEach((typed, keys) -> assertThat(limitOf(create(operator, "bucket=photos", "prefix=" + typed)))
+                        .isEqualTo("photos/" + keys));
+        assertThat(operator.column("buckets", "AccessKeyList")).containsOnly("[photos/laptop/]", "[photos/laptop*]");
+        assertThatThrownBy(() -> create(operator, "bucket=photos", "prefix=*")).hasMessageContaining("--prefix");
+
+        assertThat(limitOf(SimulatedKeys.store(peers.peer(0), "photos/laptop", "dumps/db-", "music")))
+                .isEqualTo("photos/laptop/,dumps/db-,music");
+    }
+
     @Test
     void aKeyEndsWithTheRevocationOfItsTokenAndAnAdministratorsKeyDoesNot() {
         String own = create(as(token("ada", "own", "laptop")));

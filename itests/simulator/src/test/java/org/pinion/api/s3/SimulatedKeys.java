@@ -13,8 +13,10 @@
  */
 package org.pinion.api.s3;
 
+import java.util.List;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
 
 /** Opens the access keys to the simulator, which has no HTTP. */
 public final class SimulatedKeys {
@@ -23,6 +25,14 @@ public final class SimulatedKeys {
     /** The caller of a correctly signed request. */
     public static Caller authenticate(SimulatedPeer peer, String id) {
         return peer.get(AccessKeys.class).require(id).caller();
+    }
+
+    /** Creates an operator's key whose record has exactly these entries, and returns its ID. */
+    public static String store(SimulatedPeer peer, String... buckets) {
+        return peer.get(AccessKeys.class)
+                .create("", Role.OWN, List.of(buckets), null)
+                .row()
+                .id();
     }
 
     /** Whether a running request of that caller may go on. */

@@ -98,7 +98,7 @@ public final class AccessKeys implements SealedValues {
      *
      * @param user empty for the operator
      * @param generation see {@link Users#generation}
-     * @param buckets the entries of {@link Buckets#ONLY}; empty for all that its user and role allow
+     * @param buckets the {@link BucketLimits}; empty for all that its user and role allow
      * @param parent null if an administrator has created it
      */
     record Row(
@@ -116,7 +116,7 @@ public final class AccessKeys implements SealedValues {
                     user,
                     Role.parse(role),
                     "access key " + id,
-                    buckets.isEmpty() ? Map.of() : Map.of(Buckets.ONLY, String.join(",", buckets)));
+                    buckets.isEmpty() ? Map.of() : Map.of(Buckets.ONLY, BucketLimits.toAttribute(buckets)));
         }
     }
 
@@ -125,7 +125,7 @@ public final class AccessKeys implements SealedValues {
                 row.id,
                 row.user,
                 row.role,
-                row.buckets.stream().map(PercentCoding::decode).toList(),
+                row.buckets.stream().map(BucketLimits::describe).toList(),
                 row.created,
                 row.parent == null ? null : row.parent.name,
                 row.parent == null ? null : row.parent.expires);

@@ -28,7 +28,7 @@ final class Acl {
     private static final String GRANTEE_TYPE = " xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=";
 
     /** In S3, reading a bucket means listing it. */
-    static final List<PublicGrant> PUBLIC_READ = List.of(new PublicGrant("", true, true, PublicGrant.Origin.ACL));
+    static final List<PublicGrant> PUBLIC_READ = List.of(new PublicGrant("", false, true, PublicGrant.Origin.ACL));
 
     private Acl() {}
 
@@ -47,13 +47,8 @@ final class Acl {
 
     /** Refuses the ACL of a write unless the object will have it. As in S3, a policy also opens an object whose ACL is private. */
     static void checkWrite(OpenBucket bucket, S3Request request) {
-        if (request.header(HEADER).isEmpty()) {
-            return;
-        }
-        List<PublicGrant> grants = grantsOf(bucket, request.key());
-        boolean asksForPublic = asksForPublic(request);
-        if (asksForPublic || grants.stream().noneMatch(grant -> grant.origin() == PublicGrant.Origin.POLICY)) {
-            require(asksForPublic, grants, request);
+        if (asksForPublic(request)) {
+            require(true, grantsOf(bucket, request.key()), request);
         }
     }
 
@@ -67,7 +62,7 @@ final class Acl {
                     501,
                     "NotImplemented",
                     isPublic
-                            ? "one object cannot be public by itself; open its prefix with \"ipfs-cluster-ctl buckets set --public-prefix PREFIX "
+                            ? "one object cannot be public by itself; open its folder with \"ipfs-cluster-ctl buckets set --public-prefix FOLDER "
                                     + request.bucket() + "\", or leave the ACL out"
                             : "anybody can read this key, and one object cannot be private by itself; use a key that is not"
                                     + " public, or leave the ACL out");

@@ -15,6 +15,7 @@ package org.pinion.api.s3;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.pinion.buckets.api.KeyPrefixes;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.buckets.AccessKeyInfo;
@@ -106,20 +107,16 @@ record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
                     ErrorCode.BAD_REQUEST,
                     "--bucket takes the name of one bucket, and may be given " + MAX_BUCKETS + " times");
         }
-        String prefix = call.text("prefix");
-        if (!prefix.isEmpty()
-                && (buckets.isEmpty()
-                        || prefix.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES
-                        || prefix.endsWith("*"))) {
+        String typed = call.text("prefix");
+        if (!typed.isEmpty()
+                && (buckets.isEmpty() || typed.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES)) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
-                    "--prefix needs --bucket, and takes the beginning of keys, such as 2026/, without * and in at most "
-                            + MAX_PREFIX_BYTES + " bytes");
+                    "--prefix needs --bucket, and takes a folder, such as 2026/, in at most " + MAX_PREFIX_BYTES
+                            + " bytes");
         }
-        // Release 0.3.0 knows no prefix, and finds no bucket of such a name, so it refuses the key.
-        List<String> scopes = buckets.stream()
-                .map(name -> prefix.isEmpty() ? name : name + "/" + PercentCoding.encodePath(prefix))
-                .toList();
+        String suffix = typed.isEmpty() ? "" : "/" + BucketLimits.encode(KeyPrefixes.parse("--prefix", typed));
+        List<String> scopes = buckets.stream().map(name -> name + suffix).toList();
         String user =
                 call.text("user").isEmpty() && caller.kind() == Caller.Kind.USER ? caller.user() : call.text("user");
         Role role = Role.parse(call.text("role"));

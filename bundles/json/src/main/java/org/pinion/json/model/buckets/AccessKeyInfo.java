@@ -25,7 +25,7 @@ public record AccessKeyInfo(
         @DocumentField("Empty for the operator") String user,
         String role,
 
-        @DocumentField("Each is a bucket, or BUCKET/PREFIX; empty for all that its user and role allow")
+        @DocumentField("Each is a bucket, BUCKET/FOLDER/ or BUCKET/PREFIX*; empty for all that its user and role allow")
         List<String> buckets,
 
         Instant created,

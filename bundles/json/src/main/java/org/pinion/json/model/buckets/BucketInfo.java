@@ -47,7 +47,9 @@ public record BucketInfo(
         @Nullable
         String publicAccess,
 
-        @DocumentField(value = "Whether an administrator lets it be public in a private cluster", optional = true)
+        @DocumentField(
+                value = "Whether an administrator lets its user make it public in a private cluster",
+                optional = true)
         @Nullable
         Boolean publicAllowed,
 
