@@ -14,7 +14,7 @@
 
 /* The dialogs that add a user, create a token and set a quota. */
 
-import {post, signInIfRequired} from '../api.js';
+import {filled, post, signInIfRequired} from '../api.js';
 import {h, say, show} from '../dom.js';
 import {field, formDialog, showSecret} from '../form-dialog.js';
 import {hasRole, may, me} from '../identity.js';
@@ -63,7 +63,7 @@ export function removeUser(user) {
     h('p', null, 'All tokens of this user are revoked. Unless you hand their content over, it stays under their name, and their share links end.'),
     field('Hand it over to this user (optional)', 'hand-over'),
   ], async (query, box) => {
-    await post(path, {method: 'DELETE', query});
+    await post(path, {method: 'DELETE', query: filled(query)});
     say(`${user} was removed`);
     box.close();
   });
@@ -89,7 +89,7 @@ export function createToken(user) {
     question,
   ], async (values, box) => {
     box.classList.toggle('first-token', isOpenApi);
-    const {token} = await post('tokens', {query: {ask: true, ...values, user}}).catch((error) => {
+    const {token} = await post('tokens', {query: {ask: true, ...filled(values), user}}).catch((error) => {
       if (error.status !== CONFIRMATION_REQUIRED) {
         throw error;
       }
@@ -118,7 +118,7 @@ export function setQuota(user) {
     field('Size', 'bytes', {placeholder: '10GB'}), field('Pins', 'pins', {placeholder: '1000'}), field('Unfinished pins', 'unfinished', {placeholder: '100'}),
     h('p', {class: 'quiet'}, 'Each takes a number, “unlimited” or “default”. What you leave empty keeps its value.'),
   ], async (query, box) => {
-    await post(`quotas/${encodeURIComponent(user)}`, {query});
+    await post(`quotas/${encodeURIComponent(user)}`, {query: filled(query)});
     box.close();
   });
 }

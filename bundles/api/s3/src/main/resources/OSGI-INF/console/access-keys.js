@@ -14,7 +14,7 @@
 
 /* The Access keys view: the endpoint of the S3 API, the user's keys, and the settings of a client. */
 
-import {post} from '../api.js';
+import {filled, post} from '../api.js';
 import {button, copy, h, show} from '../dom.js';
 import {field, formDialog, showSecret} from '../form-dialog.js';
 import {hasRole, me} from '../identity.js';
@@ -99,7 +99,7 @@ function createKey() {
     }
     // The secret must not be lost to a later failure.
     const urls = await findUrls();
-    showKey(box, await post('access-keys', {query}), urls);
+    showKey(box, await post('access-keys', {query: filled(query)}), urls);
   });
 }
 

@@ -359,7 +359,8 @@ public final class ClusterClient extends ClusterTopics
      */
     public EventStream events(Set<String> types, String after) {
         String list = String.join(",", new TreeSet<>(types));
-        return http.events("/events?types=" + encode(list) + "&after=" + encode(after), after);
+        return http.events(
+                "/events?" + (types.isEmpty() ? "" : "types=" + encode(list) + "&") + "after=" + encode(after), after);
     }
 
     /** Status of a CID. */
@@ -372,7 +373,10 @@ public final class ClusterClient extends ClusterTopics
     @Override
     public Cursor<GlobalPinInfo> statuses(List<Cid> cids, boolean local) {
         String list = cids.stream().map(Cid::toString).collect(Collectors.joining(","));
-        return http.stream("GET", "/pins?local=" + local + "&filter=&cids=" + list, PinRecords::status);
+        // A peer takes an empty list for all pins.
+        return cids.isEmpty()
+                ? Cursor.empty()
+                : http.stream("GET", "/pins?local=" + local + "&filter=&cids=" + list, PinRecords::status);
     }
 
     /** Status of several CIDs, as they come. */

@@ -72,7 +72,7 @@ public final class PeerSettingCalls {
     }
 
     private static DocumentRequest on(List<String> peers, DocumentRequest request) {
-        return request.withUnlessEmpty("peer", String.join(",", peers));
+        return peers.isEmpty() ? request : request.with("peer", String.join(",", peers));
     }
 
     private static DocumentRequest onAll(DocumentRequest request) {

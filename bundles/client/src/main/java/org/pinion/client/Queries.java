@@ -157,7 +157,9 @@ final class Queries {
     /** Conditions and a search. */
     static String of(PinQuery query, SearchText text) {
         StringBuilder out = new StringBuilder(of(query, Page.ALL));
-        add(out, "search", text.text());
+        if (!text.text().isEmpty()) {
+            add(out, "search", text.text());
+        }
         return out.toString();
     }
 

@@ -32,8 +32,8 @@ final class QueryString {
     }
 
     /**
-     * Sets a parameter; a collection repeats it. A peer takes an empty value for a missing one, which often selects
-     * everything, so an empty value is refused here.
+     * Sets a parameter; a collection repeats it. An empty collection would leave it out, which often selects
+     * everything, so empty values are refused.
      */
     QueryString with(String name, Object value) {
         List<String> texts = value instanceof Collection<?> items

@@ -66,7 +66,10 @@ public final class SizeCalls {
     /** The statuses of several CIDs. */
     public Cursor<Sized<GlobalPinInfo>> statuses(List<Cid> cids, boolean local) {
         String list = cids.stream().map(Cid::toString).collect(Collectors.joining(","));
-        return http.stream("GET", "/pins?size=true&local=" + local + "&cids=" + list, PinRecords::sizedStatus);
+        // A peer takes an empty list for all pins.
+        return cids.isEmpty()
+                ? Cursor.empty()
+                : http.stream("GET", "/pins?size=true&local=" + local + "&cids=" + list, PinRecords::sizedStatus);
     }
 
     /**

@@ -56,7 +56,7 @@ function whatHappened({kind, reason, user}) {
 function restoring({cid, label, kind, user, reason, began_at: began, unpinned_at: ended}) {
   const owner = kind && me.sees_all_pins ? (user ? {user} : {operator: true}) : {};
   if (kind !== 'object') {
-    return {query: {pin: cid, kind, ...owner}};
+    return {query: {pin: cid, kind: kind || null, ...owner}};
   }
   // As an argument, such a key would stand for its whole folder.
   if (label.endsWith('/')) {

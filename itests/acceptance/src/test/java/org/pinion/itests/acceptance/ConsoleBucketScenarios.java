@@ -120,7 +120,7 @@ final class ConsoleBucketScenarios {
 
             Rest.Answer unnamed =
                     new TokenClient(token).send(peer, "DELETE", "/buckets/" + bucket + "/objects?folder=");
-            assertThat(unnamed.body()).contains("slash");
+            assertThat(unnamed.body()).contains("folder is empty");
             assertThatThrownBy(() -> buckets.removeFolder(bucket, "rest")).hasMessageContaining("slash");
             assertThat(buckets.removeFolder(bucket, "rest/").message()).contains("3 objects");
             assertThat(keys()).containsExactly("rest", "s3");

@@ -62,7 +62,7 @@ final class CheckedCall implements EndpointCall {
         return parameter.schema().keywords().get("items") instanceof ApiSchema items ? items : parameter.schema();
     }
 
-    /** An empty value counts as missing, as it does for the built-in endpoints. */
+    /** An empty value that {@link EmptyParameters} has let pass counts as missing. */
     private List<String> given(Parameter parameter) {
         Exchange.Request request = exchange.request();
         List<String> given = switch (parameter.location()) {

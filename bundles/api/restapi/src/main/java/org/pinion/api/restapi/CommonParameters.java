@@ -31,13 +31,19 @@ final class CommonParameters {
     static final Parameter HASH = Parameter.path("hash", "A CID");
     static final Parameter LOCAL = query("local", BOOLEAN, "Only this peer instead of all peers");
 
+    /** It is empty for a pin without a name. */
+    static final Parameter PIN_NAME = query("name", STRING, "The name of the pin");
+
+    /** The empty name selects the pins without one. */
+    static final Parameter EXACT_NAME = query("name", STRING, "Only pins with exactly this name (Pinion)");
+
     private static final ApiSchema METADATA = ApiSchema.mapOf(STRING)
             .with("propertyNames", Map.of("pattern", "^meta-."))
             .named("MetadataParameters");
 
     /** What {@link PinParameters#options} reads. */
     static final List<Parameter> PIN_OPTIONS = List.of(
-            query("name", STRING, "The name of the pin"),
+            PIN_NAME,
             query("mode", choice("recursive", "direct"), "Any other value means recursive"),
             query("replication", INTEGER, "Sets both replication factors"),
             query("replication-min", INTEGER, "The minimum number of replicas; 0 = default, -1 = every peer"),
@@ -57,7 +63,7 @@ final class CommonParameters {
     static final List<Parameter> LISTING = List.of(
             query("limit", INTEGER.with("minimum", 1).with("maximum", 1_000_000), "The size of the page (Pinion)"),
             query("after", Schemas.CID, "The last CID of the previous page (Pinion)"),
-            query("name", STRING, "Only pins with exactly this name (Pinion)"),
+            EXACT_NAME,
             query("name-prefix", STRING, "Only pins whose name starts with this (Pinion)"),
             query("meta", METADATA, "Only pins with this metadata: one parameter meta-KEY=VALUE each (Pinion)"),
             query("created-after", TIME, "Only pins created at or after this time (Pinion)"),

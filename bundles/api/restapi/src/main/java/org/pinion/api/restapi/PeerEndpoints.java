@@ -276,7 +276,12 @@ public final class PeerEndpoints implements EndpointRegistry, ProblemSource, Aut
         Route.Handler declared = endpoint.rawHandler()
                 .orElseGet(() ->
                         new JsonHandlerAdapter(endpoint, endpoint.jsonHandler().orElseThrow(), executors));
-        Route.Handler handler = references.bind(endpoint, declared);
+        EmptyParameters empty = new EmptyParameters(endpoint);
+        // The check follows the binding, which turns a list of blanks and commas into an empty value.
+        Route.Handler handler = references.bind(endpoint, exchange -> {
+            empty.check(exchange.request());
+            return declared.handle(exchange);
+        });
         Route.Access access = endpoint.permission() == Permission.NONE ? Route.Access.ANYONE : Route.Access.USERS;
         return new Route(
                 endpoint.name(),

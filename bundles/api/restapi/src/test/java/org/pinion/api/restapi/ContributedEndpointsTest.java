@@ -106,6 +106,18 @@ class ContributedEndpointsTest {
     }
 
     @Test
+    void anEmptyParameterIsRefusedUnlessTheClientsOfIpfsClusterSendIt() throws IOException {
+        contribute(GREET);
+
+        assertThat(get("/greetings/ada?tag=a&tag=")).startsWith("400").contains("parameter tag is empty");
+        assertThat(get("/allocations?name-prefix=")).startsWith("400").contains("parameter name-prefix is empty");
+        assertThat(call("POST", "/pins/bafkqaaa?require=", "")).startsWith("400");
+        assertThat(call("POST", "/pins/bafkqaaa?name=&user-allocations=&expire-in=", ""))
+                .startsWith("200");
+        assertThat(get("/pins?local=false&filter=&cids=&after=")).startsWith("200");
+    }
+
+    @Test
     void anEndpointComesAndGoesOnAnOpenConnection() throws IOException {
         try (Socket connection = new Socket("127.0.0.1", api.port())) {
             connection.setSoTimeout(20_000);

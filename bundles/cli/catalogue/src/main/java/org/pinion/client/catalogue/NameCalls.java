@@ -155,7 +155,8 @@ final class NameCalls {
 
     private Object readUntilSwitched(String rest) {
         String shown = "";
-        try (JsonRows rows = open("POST", rest + "&wait-timeout=" + encode(call.option("wait-timeout")), new byte[0])) {
+        String target = rest + (rest.contains("?") ? "&" : "?") + "wait-timeout=" + encode(call.option("wait-timeout"));
+        try (JsonRows rows = open("POST", target, new byte[0])) {
             // The first report comes before any peer has had time to pin.
             for (boolean isFirst = true; call.unlessInterrupted(rows).next(); isFirst = false) {
                 Object row = rows.row();

@@ -78,7 +78,10 @@ final class NameCommands {
     private static void rollBack(CommandRun call) {
         String version = call.argument(1);
         new NameCalls(call, call.argument(0))
-                .awaitSwitch("/rollback?cid=" + (version.matches("(v[0-9]+)?") ? version : call.cid(1)));
+                .awaitSwitch(
+                        version.isEmpty()
+                                ? "/rollback"
+                                : "/rollback?cid=" + (version.matches("v[0-9]+") ? version : call.cid(1)));
     }
 
     private static void importKey(CommandRun call) throws IOException {

@@ -35,6 +35,7 @@ import org.pinion.client.TextRenderer;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.CommandRun;
+import org.pinion.client.catalogue.EmptyWords;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.catalogue.Output;
 import org.pinion.client.command.Option;
@@ -271,6 +272,13 @@ public final class Ctl {
             // where a command takes no arguments, the reference's users may give any
             if (!surplus.isEmpty() && !command.arguments().isEmpty()) {
                 throw CtlException.doing("parsing arguments", command.path() + " does not take \"" + surplus + "\"");
+            }
+            Optional<String> empty = EmptyWords.refusal(command, command.options(), parsed);
+            if (empty.isEmpty()) {
+                empty = EmptyWords.refusal(command, GLOBAL, global);
+            }
+            if (empty.isPresent()) {
+                throw CtlException.doing("parsing arguments", empty.get());
             }
             return run(command, parsed, global);
         } catch (CtlException e) {

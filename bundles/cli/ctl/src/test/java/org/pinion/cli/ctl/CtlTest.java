@@ -308,8 +308,8 @@ class CtlTest {
                 "GET /allocations",
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(row.length()) + "\r\n"
                         + row + "\r\n0\r\nX-Stream-Error: late\r\n\r\n");
-        for (String sort : List.of("", "name")) {
-            assertThat(bench.run("pin", "ls", "--sort", sort)).isEqualTo(2);
+        for (String line : List.of("pin ls", "pin ls --sort name")) {
+            assertThat(bench.run(line.split(" "))).isEqualTo(2);
             assertThat(bench.out)
                     .startsWith(CID + " | a | PIN")
                     .endsWith("An error occurred:\n  Code: 500\n  Message: late\n");

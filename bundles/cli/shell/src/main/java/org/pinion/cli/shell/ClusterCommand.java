@@ -29,6 +29,7 @@ import org.pinion.client.TerminalText;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.CommandRun.Surroundings;
+import org.pinion.client.catalogue.EmptyWords;
 import org.pinion.client.catalogue.HelpPage;
 import org.pinion.client.catalogue.WordCompleter;
 import org.pinion.client.command.HelpText;
@@ -170,6 +171,9 @@ final class ClusterCommand extends CompletedCommand {
         Options parsed = Options.strictly(options, words, ShellFailure.ERRORS);
         if (!parsed.flag(HELP.name())) {
             check(parsed.arguments());
+            EmptyWords.refusal(command, options, parsed).ifPresent(why -> {
+                throw ShellFailure.usage(why);
+            });
         }
         return parsed;
     }

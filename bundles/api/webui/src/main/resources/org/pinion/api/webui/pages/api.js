@@ -65,15 +65,29 @@ export class ApiError extends Error {
   }
 }
 
-/** An address below the peer's, with parameters; null and empty ones are left out. */
-export function address(path, query) {
+/**
+ * An address below the peer's, with parameters; null ones are left out.
+ * @param {string} path
+ * @param {Record<string, any> | null} [query]
+ * @param {boolean} [keepsEmpty] for a change, which the peer has to refuse, because without the parameter it may apply to everything
+ */
+export function address(path, query, keepsEmpty = false) {
   const url = new URL(path, ROOT);
   for (const [name, value] of Object.entries(query ?? {})) {
-    if (value !== null && value !== undefined && value !== '') {
+    if (value !== null && value !== undefined && (keepsEmpty || value !== '')) {
       url.searchParams.set(name, value);
     }
   }
   return url;
+}
+
+/**
+ * The values of a form without the optional fields that the user has left blank.
+ * @param {Record<string, string>} values
+ * @returns {Record<string, string>}
+ */
+export function filled(values) {
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));
 }
 
 function basic(name, password) {
@@ -259,7 +273,8 @@ export async function send(path, options) {
     }
     wasSignedIn = storedSession() !== null;
     const used = authorization();
-    const response = await fetch(address(path, query), {credentials: 'omit', cache: 'no-store', headers: headers(more), ...rest}).catch(unreachable);
+    const url = address(path, query, (rest.method ?? 'GET') !== 'GET');
+    const response = await fetch(url, {credentials: 'omit', cache: 'no-store', headers: headers(more), ...rest}).catch(unreachable);
     if (response.ok) {
       return response;
     }
