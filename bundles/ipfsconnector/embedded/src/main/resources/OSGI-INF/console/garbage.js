@@ -21,7 +21,7 @@ import {actions, badge, details, note, panel, table} from '../panel.js';
 import {ago, bytes} from '../text.js';
 
 const GC = {idle: 'good', collecting: 'busy', above_watermark: 'warn', blocked: 'bad', unreachable: 'bad'};
-const GC_ADVICE = {above_watermark: 'Pinned content alone exceeds the watermark. Unpin content, add storage, or add a peer.'};
+const GC_ADVICE = {above_watermark: 'Pinned content and the trash exceed the watermark. Unpin content, empty the trash, add storage, or add a peer.'};
 
 /**
  * @param {import('../views.js').Context} context
@@ -38,7 +38,7 @@ export function garbage({signal}) {
     actions(action('Collect garbage', {
       needs: 'admin', method: 'POST', path: 'ipfs/gc', done: 'Garbage was collected',
       failedPeers: ([{peer_map: peers}]) => Object.values(peers).filter((peer) => peer.error).map((peer) => nameOf(peer.peer)),
-      warning: 'Every peer deletes all content that is not pinned, including the trash.',
+      warning: 'Every peer deletes all content that is neither pinned nor in the trash.',
     })),
   ]);
 }

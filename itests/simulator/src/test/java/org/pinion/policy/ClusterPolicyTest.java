@@ -17,6 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -212,12 +214,12 @@ class ClusterPolicyTest {
         set(0, RETENTION, "77s");
         set(0, "access.oidc", OIDC);
         RunningConfig local = (RunningConfig) cluster.peer(1).get(LiveConfig.class);
-        assertThat(local.set("maintenance.trash", "{\"retention\":\"0s\",\"kubo_high_water\":66}"))
-                .contains("overrides the cluster policy");
+        assertThat(local.set("maintenance.trash", "{\"retention\":\"0s\"}")).contains("overrides the cluster policy");
         local.set("access.oidc.audience", "other");
+        local.set("cluster.peername", "renamed");
         assertThatThrownBy(() -> local.set("access.oidc", "null")).hasMessageContaining("config unset access.oidc");
         assertThatThrownBy(() -> local.set(RETENTION, "-1s")).hasMessageContaining("must be");
-        assertThat(local.save()).content().contains("66").doesNotContain("retention", "oidc");
+        assertThat(local.save()).content().contains("renamed").doesNotContain("retention", "oidc");
         local.reload();
         assertThat(get(1, RETENTION)).isEqualTo("0s from local change");
         assertThat(cluster.peer(1).problems()).contains(ClusterPolicy.NOT_APPLIED);
@@ -226,7 +228,9 @@ class ClusterPolicyTest {
                 .doesNotContain("1m18s", "id.example");
 
         Path file = local.save();
-        Files.writeString(file, Files.readString(file).replace("\"kubo_high", "\"retention\":\"3s\",\"kubo_high"));
+        ObjectNode json = (ObjectNode) new ObjectMapper().readTree(file.toFile());
+        json.withObject("/maintenance/trash").put("retention", "3s");
+        Files.writeString(file, json.toString());
         assertThat(local.reset()).anyMatch(line -> line.startsWith(RETENTION + ": the edit has no effect"));
         assertThat(cluster.peer(1).problems()).isEmpty();
     }

@@ -28,7 +28,6 @@ import org.pinion.spi.Alert;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Metric;
 import org.pinion.spi.RepoGc;
-import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
@@ -58,7 +57,7 @@ final class HealthService implements Health {
     private final Part<Consensus> consensus;
     private final Part<Monitor> monitor;
     private final Part<IpfsRepo> repo;
-    private final Part<ReclaimableContent> reclaimable;
+
     private final PeerReadiness readiness;
     private final AlertHistory alerts;
     private final PeerDirectory directory;
@@ -72,7 +71,7 @@ final class HealthService implements Health {
         consensus = peer.part(Consensus.class);
         monitor = peer.part(Monitor.class);
         repo = peer.part(IpfsRepo.class);
-        reclaimable = peer.part(ReclaimableContent.class);
+
         this.readiness = readiness;
         this.alerts = alerts;
         directory = new PeerDirectory(peer);
@@ -119,24 +118,11 @@ final class HealthService implements Health {
         return workers.call("too many concurrent calls", this::collect);
     }
 
-    /** Unpins the trash, which Kubo would otherwise keep. Returns the error, which does not stop the collection. */
-    private String releaseReclaimable() {
-        ReclaimableContent content = reclaimable.now();
-        try {
-            if (content != null) {
-                content.releaseAll();
-            }
-            return "";
-        } catch (ClusterException e) {
-            return "the trash was not emptied: " + e.getMessage();
-        }
-    }
-
     private RepoGc collect() {
         List<RepoGc.Removed> keys = new ArrayList<>();
         long more = 0;
         long heldBack = 0;
-        String error = releaseReclaimable();
+        String error = "";
         try (Cursor<RepoGc.Removed> removed = repo.get().collectGarbage()) {
             for (RepoGc.Removed next = removed.next(); next != null; next = removed.next()) {
                 if (keys.size() < RepoGc.MOST_NAMED) {

@@ -74,8 +74,7 @@ final class NodePinSource implements KeptBytesSource {
         if (trash.now() == null && pins instanceof RemovedPins journal && journal.recordsRemovals()) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE,
-                    "the trash is not running, and its content is kept for " + UnpinRetention.MAX_ABSENCE.toMinutes()
-                            + " minutes; start its bundle");
+                    "the trash is not running, and its content is kept until it is; start its bundle");
         }
         IpfsConnector node = peer.part(IpfsConnector.class).get();
         Map<Cause, Group> groups = new EnumMap<>(Cause.class);

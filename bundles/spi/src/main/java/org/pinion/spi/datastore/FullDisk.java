@@ -58,7 +58,7 @@ public final class FullDisk implements ProblemSource {
                 CODE,
                 "disk full: for " + space.folder() + " " + Math.max(room.free(), 0) + " of "
                         + room.total() + " bytes are free, " + room.reserve()
-                        + " are reserved; new content is refused: unpin content and run \"ipfs gc\", or enlarge"
+                        + " are reserved; new content is refused: unpin content and run \"trash empty\" and \"ipfs gc\", or enlarge"
                         + " the disk"));
     }
 

@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.pintracker;
 
-import java.time.Duration;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -22,13 +21,11 @@ import org.pinion.ipld.multiformats.Cid;
  * {@link UnpinnedCopies} asks it before it unpins a CID that left the pin set.
  *
  * <p>While the service is absent and {@link org.pinion.spi.state.RemovedPins#recordsRemovals} is true, such a tracker postpones
- * those unpins. After {@link #MAX_ABSENCE} it switches the journal off and unpins everything that it kept.
+ * those unpins.
  */
 @ConsumerType
 @FunctionalInterface
 public interface UnpinRetention {
-    /** How long a running tracker waits for this service. */
-    Duration MAX_ABSENCE = Duration.ofHours(1);
 
     /**
      * Whether the IPFS node keeps its pin of a CID that was unpinned. Called in the tracker's lane: it may read a few rows, and

@@ -41,7 +41,17 @@ public final class TrashProtocol {
     public static final Query<Release, Released> EMPTY =
             new Query<>("trash.empty", Release.class, Released.class, Duration.ofHours(1));
 
+    /** Asks an embedded node for free space on behalf of a repair, which its trash has to give up if necessary. */
+    public static final Query<RepairSpace, Freed> GIVE_WAY =
+            new Query<>("trash.give-way", RepairSpace.class, Freed.class, Duration.ofMinutes(10));
+
     private TrashProtocol() {}
+
+    /** How much of the node's capacity has to be free. */
+    public record RepairSpace(long freeBytes) {}
+
+    /** Whether that much is free now. */
+    public record Freed(boolean enough) {}
 
     /** The retention in milliseconds, and the {@code kinds} of claims that this peer lists by their labels; null from a peer of 0.3.0. */
     public record Info(

@@ -68,8 +68,8 @@ class BadSyncTest {
             assertThat(lines.get(lines.size() - 1)).startsWith("Restored " + changed + " and removed " + ADDED + ".");
             assertThat(run(peers, 2, restore + " photos")).startsWith("Nothing has changed");
 
-            // It also empties the trash, which would keep the content of an object that has returned without its pin.
-            run(peers, 2, "ipfs-cluster-ctl ipfs gc");
+            // The trash would keep the content of an object that has returned without its pin.
+            run(peers, 2, "ipfs-cluster-ctl trash empty && ipfs-cluster-ctl ipfs gc");
             run(peers, 2, "rclone check --download original :s3:photos");
 
             anImportBringsBackOnlyTheKeysThatHaveTheirContent(peers);
@@ -80,7 +80,7 @@ class BadSyncTest {
         run(peers, 0, "ipfs-cluster-ctl state export --file pins.jsonl");
         run(peers, 0, "rclone deletefile :s3:photos/0/0.jpg");
         peers.await("the collection of the deleted object", () -> {
-            run(peers, 0, "ipfs-cluster-ctl ipfs gc");
+            run(peers, 0, "ipfs-cluster-ctl trash empty && ipfs-cluster-ctl ipfs gc");
             String announced = run(peers, 0, "ipfs-cluster-ctl state import --dry-run pins.jsonl || true");
             return announced.contains("would not be restored: photos/0/0.jpg: no member has its") ? "" : announced;
         });

@@ -33,6 +33,7 @@ import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.TestTrash;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -198,6 +199,7 @@ final class BucketPeers implements AutoCloseable {
                 .boxed()
                 .toList();
         for (int peer : running) {
+            TestTrash.empty(peer(peer));
             await("a gc", () -> failureOf(peer(peer).ctl("ipfs", "gc", "--local")));
         }
         for (int peer : running) {

@@ -48,6 +48,7 @@ import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.TestTrash;
 
 /** Peers with IPFS nodes inside, and ways to put content on them and to see who really has its bytes. */
 final class ContentCluster implements AutoCloseable {
@@ -310,6 +311,7 @@ final class ContentCluster implements AutoCloseable {
     /** Collects garbage at every peer. */
     void collectGarbage() throws IOException, InterruptedException {
         for (TestPeer peer : peers) {
+            TestTrash.empty(peer);
             rpc(peer, "repo/gc");
         }
     }

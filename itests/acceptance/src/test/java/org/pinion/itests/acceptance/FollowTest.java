@@ -38,6 +38,7 @@ import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.TestTrash;
 
 /** {@code ipfs-cluster-follow}, from the published configuration to pinned content. */
 class FollowTest {
@@ -159,6 +160,7 @@ class FollowTest {
         owner.ctl("pin", "add", "--wait", "--merge", last).expectSuccess();
         assertThat(owner.ctl("pin", "ls").expectSuccess()).contains(last).doesNotContain(versions.get(0));
 
+        TestTrash.empty(owner);
         owner.ctl("ipfs", "gc").expectSuccess();
         Path restored = folder.resolve("restored.bin");
         owner.ctl("get", "-o", restored.toString(), last).expectSuccess();

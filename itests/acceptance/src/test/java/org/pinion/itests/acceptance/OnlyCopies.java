@@ -24,6 +24,7 @@ import java.util.UUID;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.TestTrash;
 
 /** Content that exactly one peer stores, so that a wrong unpin loses it. The peers need {@link NodeContent#enableReading}. */
 final class OnlyCopies {
@@ -56,6 +57,7 @@ final class OnlyCopies {
         assertThat(peer.delete("/pins/" + garbage).status()).isEqualTo(200);
         awaitNodePin(peer, garbage, false);
 
+        TestTrash.empty(peer);
         peer.ctl("ipfs", "gc", "--local").expectSuccess();
 
         assertThat(node(peer, "cat?offline=true&arg=" + garbage).status()).isNotEqualTo(200);

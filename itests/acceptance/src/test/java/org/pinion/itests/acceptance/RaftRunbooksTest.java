@@ -42,6 +42,7 @@ import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.TestTrash;
 
 /**
  * A Raft cluster is created, loses its leader and its quorum, changes to CRDT and back, and is rebuilt, by the runbooks as they stand in
@@ -315,6 +316,7 @@ class RaftRunbooksTest {
 
         assertThat(b.stop()).isZero();
 
+        TestTrash.empty(a);
         a.ctl("ipfs", "gc", "--local").expectSuccess();
         assertThat(only.isStoredOn(a)).as(b::log).isTrue();
         awaitMembers(a, 1);

@@ -30,6 +30,7 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.TestTrash;
 
 /** A removed peer tries to come back, on real peers. The simulator and the tests of invitations have the variants. */
 @EnabledIfSystemProperty(
@@ -126,6 +127,7 @@ class RemovedPeerTest {
         c.ctl("users", "add", "mallory").expectSuccess();
         await(b, "/users", "mallory");
         await(b, "/pins/" + content.cid(), "unpinned");
+        TestTrash.empty(b);
         b.ctl("ipfs", "gc", "--local").expectSuccess();
         assertThat(OnlyCopies.readStored(b, content)).isEqualTo(content.text());
 

@@ -351,6 +351,7 @@ class ReplacedMachinesTest {
             return health.exitCode() == 0 ? "" : health.toString();
         });
         await("all pins have their copies", () -> ctl(survivor, "pin", "ls", "--under-replicated"));
+        admin.require(survivor, "DELETE", "/trash");
         admin.require(survivor, "POST", "/ipfs/gc");
     }
 

@@ -33,6 +33,7 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.TestTrash;
 
 /** What earlier releases stored, with blocks of the embedded node, opens whole. {@code stored/README.md} says how it was made. */
 class StoredDataTest {
@@ -95,6 +96,7 @@ class StoredDataTest {
             assertThat(peer.ctl("state", "export").expectSuccess())
                     .isEqualTo(new String(stored(consensus + "-1bdfff1.jsonl"), StandardCharsets.UTF_8));
             peer.ctl("pin", "rm", "--no-status", "bafkqaaa").expectSuccess();
+            TestTrash.empty(peer);
             peer.ctl("ipfs", "gc").expectSuccess();
             assertThat(peer.ctl("cat", "a folder/text").expectSuccess()).isEqualTo("stored by an earlier release\n");
             if (!raft) {
@@ -138,6 +140,7 @@ class StoredDataTest {
                     .ctl("trash", "restore", trashed)
                     .expectSuccess();
             TestCluster.of(List.of(peer)).awaitStatus(peer, trashed, "pinned", 1);
+            TestTrash.empty(peer);
             peer.ctl("ipfs", "gc").expectSuccess();
 
             assertThat(peer.ctl("pin", "owners", requested).expectSuccess()).containsPattern("request +alice");

@@ -30,6 +30,7 @@ import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.itests.testkit.TestTrash;
 
 /** The runbook that switches a peer from Kubo to the embedded node, in a cluster of two, with a real Kubo. */
 @Tag("kubo")
@@ -126,6 +127,7 @@ class SwitchToEmbeddedRunbookTest {
             }
 
             assertThat(peer.get("/allocations").body().lines()).containsAll(pinsBefore);
+            TestTrash.empty(peer);
             peer.ctl("ipfs", "gc", "--local").expectSuccess();
             for (NodeContent content : List.of(onlyHere, everywhere, sharded, kubosOwn, inMfs)) {
                 assertThat(content.isStoredOn(peer)).as(content.cid()).isTrue();

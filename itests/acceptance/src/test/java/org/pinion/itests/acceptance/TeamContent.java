@@ -117,6 +117,7 @@ final class TeamContent {
                 return status.contains("\"status\":\"pinned\"") ? "" : status;
             });
         }
+        admin.require(peers.get(0), "DELETE", "/trash");
         admin.require(peers.get(0), "POST", "/ipfs/gc");
         awaitStored(peers, requested);
         awaitStored(peers, trashed);

@@ -161,7 +161,7 @@ class TrashAndGcTest {
             assertThat(cluster.hasCopy(holder, kept)).isTrue();
             assertThat(asked.ctl("gc", "status").expectSuccess()).contains("peer0", "peer1", "10 MB");
         } finally {
-            // Above the watermark, a collection could empty the trash during another case.
+
             cluster.removeContent();
             cluster.await("the small store is empty", () -> {
                 cluster.collectGarbage();
@@ -242,24 +242,25 @@ class TrashAndGcTest {
     }
 
     @Test
-    void emptyingAndGarbageCollectionRemoveContentForGood() throws Exception {
+    void onlyEmptiedContentIsCollected() throws Exception {
         Content emptied = add("name=emptied");
-        Content lost = add("name=lost");
+        Content kept = add("name=kept");
         unpin(emptied.cid());
-        unpin(lost.cid());
-        assertThat(asked.ctl("trash", "restore", "--dry-run", "lost").expectSuccess())
+        unpin(kept.cid());
+        assertThat(asked.ctl("trash", "restore", "--dry-run", "kept").expectSuccess())
                 .contains("from " + holder.name());
         assertThat(asked.ctl("trash", "empty", "emptied").expectSuccess())
                 .contains(holder.name() + ": removed 1 pin, 1 with a copy");
         assertThat(new String(cluster.rpc(holder, "pin/ls?type=recursive"), StandardCharsets.UTF_8))
-                .contains(lost.cid())
+                .contains(kept.cid())
                 .doesNotContain(emptied.cid());
 
         assertThat(holder.post("/ipfs/gc?local=true").status()).isEqualTo(200);
-        assertThat(cluster.holders(lost)).isEmpty();
-        assertThat(failure("trash", "restore", "lost")).contains("no copy is left");
+        assertThat(cluster.holders(emptied)).isEmpty();
+        assertThat(cluster.holders(kept)).containsExactly(holder);
+
         assertThat(asked.delete("/trash").status()).isEqualTo(200);
-        assertThat(asked.post("/trash/restore?pin=lost").status()).isEqualTo(404);
+        assertThat(asked.post("/trash/restore?pin=kept").status()).isEqualTo(404);
     }
 
     @Test

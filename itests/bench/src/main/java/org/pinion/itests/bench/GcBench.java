@@ -70,6 +70,7 @@ final class GcBench {
                 peer.initUnhurried(TestCluster.SECRET, json -> {
                     json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort);
                     json.withObject("/ipfs_connector/embedded").put("storage_gc_watermark", 0);
+                    json.withObject("/maintenance/trash").put("retention", "0s");
                 });
                 run(peer, Integer.parseInt(size));
             }

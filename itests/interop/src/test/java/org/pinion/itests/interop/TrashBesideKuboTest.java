@@ -30,7 +30,7 @@ class TrashBesideKuboTest {
     Path folder;
 
     @Test
-    void anUnpinAtTheReferenceIsUndoneAndItsGarbageCollectionEmptiesTheTrash() throws Exception {
+    void anUnpinAtTheReferenceIsUndoneAndItsGarbageCollectionSparesTheTrash() throws Exception {
         try (MixedCluster cluster = new MixedCluster(folder, TestCluster.SECRET)) {
             KuboNode kubo = cluster.kubo("our-kubo", json -> {});
             Member theirs = cluster.theirs("theirs", cluster.kubo("their-kubo", json -> {}), json -> {});
@@ -65,6 +65,10 @@ class TrashBesideKuboTest {
             assertThat(ours.json("/trash").path("peers").findValuesAsText("supported"))
                     .containsExactlyInAnyOrder("true", "false");
             assertThat(kubo.ipfs("pin", "ls")).contains(cid);
+            assertThat(theirs.post("/ipfs/gc").status()).isEqualTo(200);
+            assertThat(kubo.has(cid)).isTrue();
+
+            assertThat(ours.delete("/trash?pin=" + cid).body()).contains("1 with a copy");
             assertThat(theirs.post("/ipfs/gc").status()).isEqualTo(200);
             assertThat(kubo.has(cid)).isFalse();
         }

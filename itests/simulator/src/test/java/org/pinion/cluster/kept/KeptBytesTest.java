@@ -14,6 +14,7 @@
 package org.pinion.cluster.kept;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,6 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.KeptBytesSource;
-import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
@@ -100,7 +100,7 @@ class KeptBytesTest {
         b.start();
         cluster.settle();
         unpin();
-        b.get(ReclaimableContent.class).releaseAll();
+        assertThatThrownBy(() -> b.operator().lines("TrashEmpty")).hasMessageContaining("was not emptied on");
         cluster.run(Duration.ofMinutes(3));
 
         assertThat(kept())
@@ -119,7 +119,7 @@ class KeptBytesTest {
         assertThat(kept())
                 .containsExactly(
                         b + " trash 1000: ipfs-cluster-ctl trash empty", c + " unknown null:", d + " unknown null:");
-        b.get(ReclaimableContent.class).releaseAll();
+        b.operator().lines("TrashEmpty");
         assertThat(b.node.copies).isEmpty();
         assertThat(kept()).containsExactly(c + " unknown null:", d + " unknown null:");
         assertThat(a.get(ClusterHealth.class).problems())

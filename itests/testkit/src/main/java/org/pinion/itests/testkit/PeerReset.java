@@ -66,7 +66,7 @@ public final class PeerReset {
         if (!left.isEmpty()) {
             return left;
         }
-        // A collection on request empties the trash too.
+        TestTrash.empty(peer);
         Rest.Answer collected = peer.post("/ipfs/gc?local=true");
         return collected.status() == 200 ? "" : collected.toString();
     }

@@ -126,7 +126,7 @@ final class HealthCommands {
                         "Runs garbage collection on the IPFS nodes",
                         """
                         Removes unpinned blocks from the IPFS nodes of all peers, or of the contacted peer with \
-                        --local, and prints what was removed. It first empties the trash. Standard error then shows the \
+                        --local, and prints what was removed. The trash stays; "trash empty" gives it up. Standard error then shows the \
                         unpinned content that each peer has kept, as "ipfs kept" lists it.
                         """,
                         List.of(Example.of("{} --local", "runs garbage collection on the contacted peer's IPFS node")),

@@ -22,7 +22,6 @@ import org.pinion.ipfsconnector.embedded.pinstore.PinSizeScan;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.spi.Pin;
-import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
@@ -38,7 +37,7 @@ final class PinScheduler {
     private final CurrentRepo repos;
     private final Guards guards;
     private final Part<SizeRecorder> sizes;
-    private final Part<ReclaimableContent> trash;
+
     private final Workers workers;
     private final PinBatcher batcher;
 
@@ -46,7 +45,7 @@ final class PinScheduler {
         this.repos = repos;
         this.guards = guards;
         sizes = parts.of(SizeRecorder.class);
-        trash = parts.of(ReclaimableContent.class);
+
         workers = executors.workers("ipfsconnector.embedded.pin", THREADS, MAX_WAITING);
         batcher = new PinBatcher(
                 executors.workers("ipfsconnector.embedded.pin-batch", 1, MAX_WAITING),
@@ -74,9 +73,7 @@ final class PinScheduler {
     private CompletableFuture<Void> pinAlone(Pin pin, boolean isLocal, CompletableFuture<Void> result) {
         workers.call(IpfsNetwork.BUSY, () -> {
                     if (!result.isDone()) {
-                        repos.get()
-                                .pinner()
-                                .pin(pin, isLocal, result, new Pinner.Limits(guards, sizes.now(), trash.now()));
+                        repos.get().pinner().pin(pin, isLocal, result, new Pinner.Limits(guards, sizes.now()));
                     }
                     return null;
                 })

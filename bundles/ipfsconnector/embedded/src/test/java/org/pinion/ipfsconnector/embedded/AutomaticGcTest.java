@@ -40,11 +40,11 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.query.QueryHandler;
 
 /** The node frees space by itself. Its store takes 100 blocks of 1,000 bytes. */
 class AutomaticGcTest {
@@ -73,8 +73,18 @@ class AutomaticGcTest {
         }
 
         @Override
-        public void releaseAll() {
-            release(Long.MAX_VALUE);
+        public Cursor<Cid> roots() {
+            return Cursor.of(List.copyOf(pins));
+        }
+
+        @Override
+        public boolean isReclaimable(Cid root) {
+            return pins.contains(root);
+        }
+
+        @Override
+        public String advice() {
+            return pins.isEmpty() ? "" : "the trash holds " + pins.size() + " pins";
         }
     }
 
@@ -133,11 +143,7 @@ class AutomaticGcTest {
     }
 
     private Map<String, Object> status() {
-        return node.services
-                .part(QueryHandler.class)
-                .get()
-                .answer(node.ipfs.nodeId(), Map.of())
-                .next();
+        return node.ask("gc.status", Map.of());
     }
 
     private List<String> problems() {
@@ -185,17 +191,34 @@ class AutomaticGcTest {
     }
 
     @Test
-    void theTrashGivesUpItsOldestContentAndNoMoreThanIsNeeded() {
+    void theTrashStaysAboveTheWatermark() {
         start(85);
         List<Block> old = trashed(40);
         unpinned(node, blocks(5));
-
         List<Block> added = pinned(50);
+        await("the problem", () -> problems().equals(List.of("ipfs-above-watermark")));
+        assertThat(node.ipfs.count()).isEqualTo(90);
+        assertThat(node.hasAll(old) && node.hasAll(added)).isTrue();
+        assertThat(status().get("message")).asString().contains("the trash holds 40 pins");
+    }
 
-        awaitRuns(2);
-        assertThat(node.ipfs.count()).as("2% below the watermark").isEqualTo(82);
-        assertThat(node.hasAll(old.subList(8, 40)) && node.hasAll(added)).isTrue();
-        assertThat(problems()).isEmpty();
+    @Test
+    void aRepairTakesTheOldestTrashButOnlyIfThatIsEnough() {
+        start(0);
+        List<Block> old = trashed(40);
+        unpinned(node, blocks(5));
+        pinned(50);
+        assertThat(giveWay(10_000)).as("the garbage is enough").isTrue();
+        assertThat(giveWay(51_000)).isFalse();
+        assertThat(trash.pins).hasSize(40);
+
+        assertThat(giveWay(20_000)).isTrue();
+        assertThat(trash.pins).as("2% more than is needed").hasSize(28);
+        assertThat(node.hasAll(old.subList(12, 40))).isTrue();
+    }
+
+    private boolean giveWay(long bytes) {
+        return (boolean) node.ask("trash.give-way", Map.of("free_bytes", bytes)).get("enough");
     }
 
     @Test
@@ -211,10 +234,9 @@ class AutomaticGcTest {
         assertThat(node.hasAll(added) && node.hasAll(kept)).isTrue();
         assertThat(node.ipfs.problems()).isEmpty();
 
-        List<Block> more = pinned(15);
-
-        assertThat(node.hasAll(more) && node.hasAll(kept.subList(12, 30))).isTrue();
-        assertThat(trash.pins).hasSize(18);
+        assertThatThrownBy(() -> pinned(15)).hasMessageContainingAll("disk full", "the trash holds 30 pins");
+        assertThat(node.hasAll(kept)).isTrue();
+        assertThat(trash.pins).hasSize(30);
     }
 
     @Test
@@ -345,12 +367,11 @@ class AutomaticGcTest {
     }
 
     @Test
-    void anOperatorsCollectionEmptiesTheTrash() {
+    void anOperatorsCollectionLeavesTheTrashAlone() {
         start(0);
-        List<Block> kept = pinned(3);
-        trashed(10);
-
-        assertThat(node.collect()).hasSize(10);
+        List<Block> kept = trashed(10);
+        unpinned(node, blocks(3));
+        assertThat(node.collect()).hasSize(3);
         assertThat(node.hasAll(kept)).isTrue();
     }
 

@@ -39,7 +39,6 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.ReclaimableContent;
-import org.pinion.spi.capacity.ReclaimablePins;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
@@ -59,7 +58,7 @@ class PinSpaceTest {
     /** The number of blocks from which the datastore refuses more, although it reports free space. */
     private volatile long maxBlocks = Long.MAX_VALUE;
 
-    private final class Trash implements ReclaimablePins {
+    private final class Trash implements ReclaimableContent {
         @Override
         public boolean release(long bytes) {
             Cid oldest = trash.poll();
@@ -70,8 +69,8 @@ class PinSpaceTest {
         }
 
         @Override
-        public void releaseAll() {
-            List.copyOf(trash).forEach(root -> release(1));
+        public String advice() {
+            return "the trash holds " + trash.size() + " pins";
         }
 
         @Override
@@ -187,16 +186,14 @@ class PinSpaceTest {
     }
 
     @Test
-    void aRefusedPinDisplacesTheTrashOnceThatIsEnough() throws Exception {
-        Cid live = pinned(file(500).cid());
-        trashed(file(200).cid());
+    void aPinThatFitsOnlyWithoutTheTrashIsRefusedUntilThatIsEmptied() throws Exception {
+        trashed(file(500).cid());
         Cid wanted = file(700).cid();
         assertFailsOnce(wanted);
+        assertThatThrownBy(() -> node.pin(wanted)).hasMessageContaining("the trash holds 1 pins");
 
-        trash.add(live);
-
+        node.ipfs.unpin(trash.remove()).join();
         pinned(wanted);
-        assertThat(trash).isEmpty();
     }
 
     @Test
@@ -206,9 +203,10 @@ class PinSpaceTest {
         pinned(live.cid());
         trashed(parent(live, old, file(10)));
         trashed(parent(live, old, file(10)));
+        assertThat(node.ask("trash.give-way", Map.of("free_bytes", 650_000L))).containsEntry("enough", false);
+        assertThat(trash).hasSize(2);
 
-        assertFailsOnce(file(650).cid());
-        assertFailsOnce(parent(old, file(450)));
+        assertThat(node.ask("trash.give-way", Map.of("free_bytes", 550_000L))).containsEntry("enough", true);
         pinned(file(550).cid());
     }
 
@@ -216,15 +214,15 @@ class PinSpaceTest {
     void repeatedAndSharedBlocksDoNotCountAgainstAPin() throws Exception {
         PbLink live = file(500);
         pinned(live.cid());
-        trashed(file(300).cid());
+        trashed(file(100).cid());
         PbLink repeated = file(300);
 
         pinned(parent(live, repeated, repeated, repeated, repeated));
     }
 
     @Test
-    void contentWithoutADeclaredSizeDisplacesTheTrashOnlyIfItFits() throws Exception {
-        trashed(file(600).cid());
+    void contentWithoutADeclaredSizeIsPinnedOnlyIfItFits() throws Exception {
+        trashed(file(100).cid());
 
         assertFailsOnce(undeclared(1500));
 

@@ -36,6 +36,8 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.query.QueryHandler;
 
 /** A node on a network in memory. */
 public final class TestNode implements AutoCloseable {
@@ -112,6 +114,17 @@ public final class TestNode implements AutoCloseable {
             }
         }
         return removed;
+    }
+
+    /** Sends a query to the node, as a peer would. */
+    Map<String, Object> ask(String query, Map<String, Object> request) {
+        return new Parts(services.context())
+                .all(QueryHandler.class, () -> {}).stream()
+                        .filter(handler -> handler.name().equals(query))
+                        .findFirst()
+                        .orElseThrow()
+                        .answer(ipfs.nodeId(), request)
+                        .next();
     }
 
     Optional<Cid> findPin(Cid block) {

@@ -48,6 +48,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc.Removed;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.capacity.PinMeter;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.exec.Executors;
@@ -75,6 +76,7 @@ import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.tls.SystemTrust;
 import org.pinion.toolkit.guard.Guards;
 
@@ -120,6 +122,7 @@ public final class IpfsHttp
     private final Parts parts;
     private final Guards guards;
     private final Part<SizeRecorder> sizes;
+    private final Part<ReclaimableContent> trash;
     private final InformerTicks ticks;
     private final Executors executors;
     private final Supplier<SSLContext> tls;
@@ -200,6 +203,7 @@ public final class IpfsHttp
         parts = new Parts(context);
         guards = new Guards(parts);
         sizes = parts.of(SizeRecorder.class);
+        trash = parts.of(ReclaimableContent.class);
         disk = new DiskMemory(executors);
         ticks = new InformerTicks(settings.informerTriggerInterval(), parts.of(InformerTrigger.class));
         timers = executors.lane("ipfsconnector.ipfshttp.timers", MAX_TIMERS);
@@ -246,8 +250,21 @@ public final class IpfsHttp
             // Not "disk full", which would hide the node's free space for ten minutes.
             throw new ClusterException(
                     ErrorCode.STORAGE,
-                    "the IPFS node is above the high-water mark of " + recorder.highWaterPercent()
-                            + "% (maintenance.sizes.high_water_percent); unpin content and collect garbage, or raise Datastore.StorageMax");
+                    ReclaimableContent.withAdvice(
+                            "the IPFS node is above the high-water mark of " + recorder.highWaterPercent()
+                                    + "% (maintenance.sizes.high_water_percent); unpin content and collect garbage, or raise Datastore.StorageMax",
+                            trash.now()));
+        }
+    }
+
+    /** Runs a write. If the node's disk is full, the error also says how much the trash holds. */
+    private void storing(Runnable write) {
+        try {
+            write.run();
+        } catch (ClusterException e) {
+            throw PinErrors.isDiskFull(PinErrors.text(e))
+                    ? new ClusterException(e.code(), ReclaimableContent.withAdvice(e.getMessage(), trash.now()), e)
+                    : e;
         }
     }
 
@@ -301,7 +318,7 @@ public final class IpfsHttp
                 : connect(origins.subList(0, Math.min(origins.size(), MAX_ORIGINS)));
         pinners.call(BUSY, result, () -> {
             requireSpace(pin);
-            calls.pins.pin(pin, guards, result);
+            storing(() -> calls.pins.pin(pin, guards, result));
             return null;
         });
         result.whenComplete((none, failure) -> {
@@ -388,7 +405,7 @@ public final class IpfsHttp
         putters.call(BUSY, result, () -> {
             try (Cursor<Block> counted = counts.count(blocks)) {
                 ticks.tick();
-                calls.blocks.put(counted, result::isDone);
+                storing(() -> calls.blocks.put(counted, result::isDone));
             }
             return null;
         });

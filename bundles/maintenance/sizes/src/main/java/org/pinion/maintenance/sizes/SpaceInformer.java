@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.capacity.PeerSpace;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
@@ -65,6 +66,7 @@ final class SpaceInformer implements Informer, ProblemSource, FigureSource, Auto
     private final Part<Informer> disk;
     private final Part<InformerTrigger> trigger;
     private final Part<EventLog> events;
+    private final Part<ReclaimableContent> trash;
     private final Workers worker;
     private final LastingProblem reached;
     private final LastingProblem near;
@@ -86,6 +88,7 @@ final class SpaceInformer implements Informer, ProblemSource, FigureSource, Auto
         disk = parts.of(Informer.class, "(service.pid=org.pinion.informer.disk)");
         trigger = parts.of(InformerTrigger.class);
         events = parts.of(EventLog.class);
+        trash = parts.of(ReclaimableContent.class);
         worker = executors.workers("maintenance.sizes.space", 1, 4);
         reached = new LastingProblem("high-water-reached", Duration.ZERO, executors);
         near = new LastingProblem("high-water-near", NEAR_GRACE, executors);
@@ -147,8 +150,9 @@ final class SpaceInformer implements Informer, ProblemSource, FigureSource, Auto
                 + space.capacity() + " bytes";
         String mark = "the high-water mark of " + percent + "% (maintenance.sizes.high_water_percent)";
         String atMark = fill + ", which reaches " + mark + ", so this peer gets no new copies";
-        List<Problem> found = new ArrayList<>(reached.look(isReached ? atMark + ADVICE : null));
-        found.addAll(near.look(isNear ? fill + ", which is close to " + mark + ADVICE : null));
+        String advice = ReclaimableContent.withAdvice(ADVICE, trash.now());
+        List<Problem> found = new ArrayList<>(reached.look(isReached ? atMark + advice : null));
+        found.addAll(near.look(isNear ? fill + ", which is close to " + mark + advice : null));
         problems = List.copyOf(found);
         EventLog log = isReached == wasReached ? null : events.now();
         if (log != null) {

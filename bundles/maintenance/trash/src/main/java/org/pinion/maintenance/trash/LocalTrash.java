@@ -99,6 +99,12 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
         return store == null ? 0 : store.size();
     }
 
+    /** How many entries there are and how large one copy of all is, in words; empty if there are none. Never blocks. */
+    String amount() {
+        TrashStore store = opened;
+        return store == null || store.size() == 0 ? "" : store.amount();
+    }
+
     boolean isPinned(Cid cid) {
         return state.get().contains(cid);
     }

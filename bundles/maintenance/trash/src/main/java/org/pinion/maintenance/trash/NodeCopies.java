@@ -20,15 +20,12 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.RepoStat;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
-import org.pinion.spi.ipfsconnector.IpfsRepo;
-import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
-/** Asks this peer's IPFS node about the copies in the trash and about its free space. Any thread; blocks. */
+/** Asks this peer's IPFS node about the copies in the trash. Any thread; blocks. */
 final class NodeCopies {
     private static final Duration WAIT = Duration.ofSeconds(10);
 
@@ -37,14 +34,10 @@ final class NodeCopies {
 
     private final Part<IpfsConnector> node;
     private final Part<IpfsBlocks> blocks;
-    private final Part<IpfsRepo> repo;
-    private final Part<NodeBlocks> embedded;
 
     NodeCopies(Parts parts) {
         node = parts.of(IpfsConnector.class);
         blocks = parts.of(IpfsBlocks.class);
-        repo = parts.of(IpfsRepo.class);
-        embedded = parts.of(NodeBlocks.class);
     }
 
     /** Whether the node has the pin, and so all of its blocks. */
@@ -83,14 +76,5 @@ final class NodeCopies {
     /** Reads a block, from the network if the node lacks it. */
     byte[] block(Cid cid) {
         return Waits.awaitOrCancel(blocks.get().getBlock(cid), WAIT, "reading the block " + cid);
-    }
-
-    /** Whether the node is another program, whose garbage collection does not ask the trash for space. */
-    boolean isExternal() {
-        return repo.now() != null && embedded.now() == null;
-    }
-
-    RepoStat stat() {
-        return Waits.awaitOrCancel(repo.get().stat(), WAIT.multipliedBy(6), "asking the IPFS node for its size");
     }
 }

@@ -52,8 +52,6 @@ public final class TrashComponent {
     private final TrashJobs jobs;
     private final TrashEndpoints endpoints;
 
-    private volatile int highWaterPercent;
-
     /** Starts the trash with its section of service.json. The services that it uses need not be available yet. */
     @Activate
     public TrashComponent(BundleContext context, Map<String, Object> section, @Reference Executors executors) {
@@ -62,7 +60,7 @@ public final class TrashComponent {
         PolicyGate policy = new PolicyGate("maintenance.trash", parts);
         trash = new LocalTrash(executors, parts, policy, this::pinsetChanged);
         releases = new TrashReleaseJob(executors, parts, trash, copies);
-        jobs = new TrashJobs(executors, parts, trash, releases, copies);
+        jobs = new TrashJobs(executors, parts, trash, releases);
         endpoints = new TrashEndpoints(executors, parts, copies);
         read(section);
         parts.provide(UnpinRetention.class, trash);
@@ -74,30 +72,24 @@ public final class TrashComponent {
         parts.provide(EndpointProvider.class, endpoints);
         parts.provide(RetainedContent.class, endpoints);
         new TrashQueries(executors.clock(), parts, trash, releases, copies).answer(new Queries(parts));
-        reconfigure();
-        policy.start(executors, this::reconfigure);
+        jobs.reconfigure();
+        policy.start(executors, jobs::reconfigure);
     }
 
     /** Applies changed settings, also to the pins that are in the trash. */
     @Modified
     void modified(Map<String, Object> section) {
         read(section);
-        reconfigure();
+        jobs.reconfigure();
     }
 
     private void read(Map<String, Object> section) {
-        SectionValues values = SectionValues.of(section);
-        Duration retention = values.duration("retention");
+        Duration retention = SectionValues.of(section).duration("retention");
         if (!retention.isZero()) {
             // This comes first, so that the journal gets no removal that the listener misses.
             jobs.listen();
         }
         trash.retention(retention);
-        highWaterPercent = values.count("kubo_high_water");
-    }
-
-    private void reconfigure() {
-        jobs.reconfigure(highWaterPercent);
     }
 
     private void pinsetChanged() {
@@ -119,7 +111,7 @@ public final class TrashComponent {
         return figures;
     }
 
-    /** Stops the trash. The tracker keeps its content for {@link UnpinRetention#MAX_ABSENCE}. */
+    /** Stops the trash. The tracker keeps its content until it runs again. */
     @Deactivate
     void close() {
 

@@ -33,12 +33,14 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.capacity.ReclaimablePins;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
@@ -57,14 +59,17 @@ import org.slf4j.LoggerFactory;
  * Removes entries from this peer's trash and has the tracker unpin their copies. Releases run one after another, each in batches,
  * so the end of one implies the end of all earlier ones. Any thread.
  */
-final class TrashReleaseJob implements ReclaimablePins, AutoCloseable {
+final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
     /** How long a caller waits for a whole release. */
     static final Duration MAX_WAIT = TrashProtocol.EMPTY.timeout();
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.trash");
     private static final Duration BATCH_WAIT = Duration.ofMinutes(5);
     private static final int MAX_RELEASES = 64;
+    private static final Duration DISPLACEMENT_REPORT = Duration.ofDays(1);
 
+    private final Executors executors;
+    private final LastingProblem displacement;
     private final LocalTrash trash;
     private final NodeCopies copies;
     private final Part<PinTracker> tracker;
@@ -74,6 +79,10 @@ final class TrashReleaseJob implements ReclaimablePins, AutoCloseable {
     private final AtomicLongArray released = new AtomicLongArray(Reason.values().length);
 
     private volatile boolean closed;
+    private volatile @Nullable Displacement displaced;
+
+    /** The entries that gave way to repairs since the problem began, and when the last did. */
+    private record Displacement(long entries, long nanos) {}
 
     /** Why entries leave the trash. */
     enum Reason {
@@ -107,6 +116,8 @@ final class TrashReleaseJob implements ReclaimablePins, AutoCloseable {
     }
 
     TrashReleaseJob(Executors executors, Parts parts, LocalTrash trash, NodeCopies copies) {
+        this.executors = executors;
+        displacement = new LastingProblem("trash-displaced", Duration.ZERO, executors);
         this.trash = trash;
         this.copies = copies;
         tracker = parts.of(PinTracker.class);
@@ -128,10 +139,26 @@ final class TrashReleaseJob implements ReclaimablePins, AutoCloseable {
     }
 
     @Override
-    public void releaseAll() {
-        if (!isOffAndEmpty()) {
-            Waits.awaitOrCancel(empty(), MAX_WAIT, "emptying the trash");
-        }
+    public String advice() {
+        String amount = trash.amount();
+        return amount.isEmpty()
+                ? ""
+                : "the trash holds " + amount
+                        + ", which \"ipfs-cluster-ctl trash empty\" gives up and \"ipfs-cluster-ctl ipfs gc\" then frees";
+    }
+
+    /** The problem {@code trash-displaced}, for a day after a repair has taken the space of entries. */
+    List<Problem> problems() {
+        Displacement last = displaced;
+        return displacement.look(
+                last == null || !isReported(last)
+                        ? null
+                        : "the repair of live pins needed space, so " + ReportTexts.pins(last.entries())
+                                + " left this peer's trash before the end of the retention; add a disk or a peer");
+    }
+
+    private boolean isReported(Displacement last) {
+        return executors.nanoTime() - last.nanos() < DISPLACEMENT_REPORT.toNanos();
     }
 
     @Override
@@ -161,7 +188,7 @@ final class TrashReleaseJob implements ReclaimablePins, AutoCloseable {
     }
 
     /** Releases the oldest entries while bytes are needed, and subtracts the sizes of their copies. */
-    CompletableFuture<Released> makeRoom(AtomicLong needed) {
+    private CompletableFuture<Released> makeRoom(AtomicLong needed) {
         return start(Reason.SPACE, () -> {
             boolean complete = updated();
             List<Pin> pins = removeOldest(entry -> {
@@ -291,9 +318,14 @@ final class TrashReleaseJob implements ReclaimablePins, AutoCloseable {
         if (release.entries == 0 || release.reason == Reason.EXPIRED) {
             return;
         }
+        if (release.reason == Reason.SPACE) {
+            Displacement last = displaced;
+            long earlier = last != null && isReported(last) ? last.entries() : 0;
+            displaced = new Displacement(earlier + release.entries, executors.nanoTime());
+        }
         String message = "removed " + ReportTexts.pins(release.entries) + " from the trash"
                 + (release.reason == Reason.SPACE
-                        ? " before the end of the retention, because space is needed"
+                        ? " before the end of the retention, because a repair needs the space"
                         : " on request");
         LOG.info("{}", message);
         EventLog log = events.now();

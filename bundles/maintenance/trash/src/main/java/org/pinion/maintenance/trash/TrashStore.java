@@ -43,6 +43,7 @@ import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.RemovedPins;
 import org.pinion.spi.state.UnpinHolds;
 import org.pinion.toolkit.internal.TrashProtocol;
+import org.pinion.toolkit.text.ReportTexts;
 
 /**
  * The entries of the trash in one datastore, at most one for each CID. Entries age by an uptime clock, which runs only while the
@@ -55,7 +56,8 @@ final class TrashStore {
     private static final SingleRow<byte[]> CLOCK = SingleRow.source(
             Space.META,
             "trash/clock",
-            ColumnCodec.BYTES.describedAs("u64 milliseconds, and u64 entries once they are indexed"),
+            ColumnCodec.BYTES.describedAs(
+                    "u64 milliseconds; once they are indexed u64 entries; once they are measured u64 bytes, u64 entries without a size"),
             "the uptime by which the entries of the trash expire");
 
     private static final Column<Cid, byte[]> ENTRIES = Column.source(
@@ -71,6 +73,7 @@ final class TrashStore {
             ColumnCodec.pair(ColumnCodec.LONG.describedAs("u64 uptime"), ColumnCodec.CID),
             ColumnCodec.EMPTY,
             "the entries of the trash by age");
+    private static final int CLOCK_BYTES = 4 * Long.BYTES;
     private static final int HEAD_BYTES = 3 * Long.BYTES;
     /** The most matches of a filter that are sorted in memory. */
     private static final int MAX_SORTED = 10_000;
@@ -81,11 +84,26 @@ final class TrashStore {
     private final long openedNanos;
     private final long openedUptimeMillis;
     private volatile long size;
+    private volatile @Nullable Volume volume;
     private volatile boolean indexed;
     private @Nullable Cid indexedUpTo;
 
     /** No entry is older. Scans start here, so that they do not pass the tombstones of released entries. */
     private long oldestUptimeMillis;
+
+    /** The sum of the known sizes, and the number of entries without one. */
+    private record Volume(long bytes, long unsized) {
+        static final Volume NONE = new Volume(0, 0);
+
+        /** Adds an entry of that size, or with a sign of -1 subtracts it. */
+        Volume plus(long entryBytes, int sign) {
+            return entryBytes < 0 ? new Volume(bytes, unsized + sign) : new Volume(bytes + sign * entryBytes, unsized);
+        }
+
+        Volume plus(Volume other) {
+            return new Volume(bytes + other.bytes, unsized + other.unsized);
+        }
+    }
 
     /** Counts the entries if an earlier release wrote them, which takes about a second per million. */
     TrashStore(Datastore store, PinCodec codec, LongSupplier nanoTime) {
@@ -97,6 +115,12 @@ final class TrashStore {
         openedUptimeMillis = clock == null ? 0 : ByteBuffer.wrap(clock).getLong();
         indexed = clock == null || clock.length > Long.BYTES;
         size = clock != null && indexed ? ByteBuffer.wrap(clock).getLong(Long.BYTES) : count(store);
+        if (size == 0) {
+            volume = Volume.NONE;
+        } else if (clock != null && clock.length == CLOCK_BYTES) {
+            ByteBuffer sums = ByteBuffer.wrap(clock).position(2 * Long.BYTES);
+            volume = new Volume(sums.getLong(), sums.getLong());
+        }
     }
 
     private static long count(Datastore store) {
@@ -147,6 +171,34 @@ final class TrashStore {
         return size;
     }
 
+    /** Adds up the sizes unless the sum is stored, which takes about a second per million entries. */
+    synchronized void measure() {
+        if (volume != null) {
+            return;
+        }
+        Volume sum = Volume.NONE;
+        try (Cursor<Datastore.Row> rows = ENTRIES.rows(store)) {
+            for (Datastore.Row row = rows.next(); row != null; row = rows.next()) {
+                sum = sum.plus(ByteBuffer.wrap(row.value()).getLong(2 * Long.BYTES), 1);
+            }
+        }
+        volume = sum;
+    }
+
+    /** The number and the size of the entries, in words. Never blocks. */
+    String amount() {
+        Volume known = volume;
+        String pins = ReportTexts.pins(size);
+        return known == null || known.unsized() >= size
+                ? pins
+                : pins + " with " + (known.unsized() > 0 ? "at least " : "") + ReportTexts.size(known.bytes());
+    }
+
+    private synchronized void addToVolume(Volume change) {
+        Volume known = volume;
+        volume = known == null ? null : known.plus(change);
+    }
+
     /** The uptime clock in milliseconds. */
     long uptimeMillis() {
         return openedUptimeMillis + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - openedNanos);
@@ -154,15 +206,19 @@ final class TrashStore {
 
     /** Saves the uptime clock. After a crash it continues from the saved value. */
     synchronized void saveClock() {
-        store.write(withClock(new WriteBatch(Purpose.MAKING_ROOM), size), Datastore.Durability.LATER);
+        store.write(withClock(new WriteBatch(Purpose.MAKING_ROOM), size, Volume.NONE), Datastore.Durability.LATER);
     }
 
-    private WriteBatch withClock(WriteBatch batch, long entries) {
-        byte[] value = ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(uptimeMillis())
-                .putLong(entries)
-                .array();
-        return batch.put(CLOCK, indexed ? value : Arrays.copyOf(value, Long.BYTES));
+    private WriteBatch withClock(WriteBatch batch, long entries, Volume change) {
+        ByteBuffer value = ByteBuffer.allocate(CLOCK_BYTES).putLong(uptimeMillis());
+        Volume known = volume;
+        if (indexed) {
+            value.putLong(entries);
+        }
+        if (indexed && known != null) {
+            value.putLong(known.bytes() + change.bytes()).putLong(known.unsized() + change.unsized());
+        }
+        return batch.put(CLOCK, Arrays.copyOf(value.array(), value.position()));
     }
 
     @Nullable
@@ -207,6 +263,7 @@ final class TrashStore {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         long uptime = uptimeMillis();
         long added = 0;
+        Volume change = Volume.NONE;
         for (Cid cid : cids) {
             Pin pin = journal.removedPin(cid).orElse(null);
             if (pin == null) {
@@ -219,16 +276,17 @@ final class TrashStore {
                     added++;
                 } else {
                     stageRemoval(batch, former);
+                    change = change.plus(former.bytes(), -1);
                 }
                 TrashEntry entry = new TrashEntry(pin, nowMillis, uptime, sizes.applyAsLong(cid));
-                batch.put(ENTRIES, cid, encode(entry));
-                TrashIndex.put(batch, entry);
-                batch.mark(AGES, Map.entry(uptime, cid));
+                stage(batch, entry);
+                change = change.plus(entry.bytes(), 1);
             }
         }
         if (!batch.isEmpty()) {
-            store.write(withClock(batch, size + added), Datastore.Durability.LATER);
+            store.write(withClock(batch, size + added, change), Datastore.Durability.LATER);
             size += added;
+            addToVolume(change);
         }
     }
 
@@ -265,6 +323,7 @@ final class TrashStore {
         if (found.isEmpty()) {
             // The stored number is too high after removals that could not update it.
             size = 0;
+            volume = Volume.NONE;
         }
         return found;
     }
@@ -273,15 +332,17 @@ final class TrashStore {
     synchronized List<Pin> remove(List<TrashEntry> entries) {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         List<Pin> removed = new ArrayList<>();
+        Volume change = Volume.NONE;
         for (TrashEntry entry : entries) {
             if (entry.equals(get(entry.cid()))) {
                 stageRemoval(batch, entry);
                 removed.add(entry.pin());
+                change = change.plus(entry.bytes(), -1);
             }
         }
         if (!removed.isEmpty()) {
-            WriteBatch counted = withClock(new WriteBatch(Purpose.MAKING_ROOM), size - removed.size());
-            batch.changes().forEach(change -> counted.delete(change.space(), change.key()));
+            WriteBatch counted = withClock(new WriteBatch(Purpose.MAKING_ROOM), size - removed.size(), change);
+            batch.changes().forEach(row -> counted.delete(row.space(), row.key()));
             try {
                 store.write(counted, Datastore.Durability.LATER);
             } catch (ClusterException diskFull) {
@@ -289,8 +350,15 @@ final class TrashStore {
                 store.write(batch, Datastore.Durability.LATER);
             }
             size -= removed.size();
+            addToVolume(change);
         }
         return removed;
+    }
+
+    private void stage(WriteBatch batch, TrashEntry entry) {
+        batch.put(ENTRIES, entry.cid(), encode(entry));
+        batch.mark(AGES, Map.entry(entry.uptimeMillis(), entry.cid()));
+        TrashIndex.put(batch, entry);
     }
 
     private static void stageRemoval(WriteBatch batch, TrashEntry entry) {

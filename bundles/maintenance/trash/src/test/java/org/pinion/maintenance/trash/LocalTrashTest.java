@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -36,8 +37,8 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.capacity.ReclaimableContent;
-import org.pinion.spi.capacity.ReclaimablePins;
 import org.pinion.spi.config.PolicySettings;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.events.Event;
@@ -45,7 +46,6 @@ import org.pinion.spi.events.EventLog;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.UnpinHolds;
@@ -122,7 +122,6 @@ class LocalTrashTest {
         peer.startTrash(Duration.ZERO);
         trash(1);
         assertThat(peer.world.services.part(PinsetListener.class).now()).isNull();
-        assertThat(peer.world.services.part(StatusListener.class).now()).isNull();
 
         peer.trash.modified(TrashPeer.section(RETENTION));
         trash(2);
@@ -138,7 +137,7 @@ class LocalTrashTest {
         assertThat(peer.figure("pinion_trash_pins")).isOne();
         peer.write(batch -> peer.state.put(batch, everywhere(2))); // nobody has been notified yet
 
-        peer.service(ReclaimableContent.class).releaseAll();
+        peer.emptyTrash();
         assertThat(peer.held()).containsExactly(1, 2);
     }
 
@@ -210,19 +209,22 @@ class LocalTrashTest {
     }
 
     @Test
-    void aTrashThatNeverReturnsLeaksNothing() {
+    void aStoppedTrashKeepsItsContentAndIsReported() {
         trash(1);
         time.pause(); // closing a manual lane drops all timers, so the tracker must set its own afterwards
         peer.trash.close();
         time.run();
         trash(2);
-        time.advance(UnpinRetention.MAX_ABSENCE.minus(MINUTE));
-        assertThat(peer.held()).containsExactly(1, 2);
+        assertThat(peer.tracker.problems()).isEmpty();
 
-        time.advance(MINUTE);
-        trash(3);
+        time.advance(Duration.ofHours(3));
+        assertThat(peer.held()).containsExactly(1, 2);
+        assertThat(peer.tracker.problems()).extracting(Problem::code).containsExactly("trash-stopped");
+
+        peer.startTrash(RETENTION);
+        assertThat(peer.tracker.problems()).isEmpty();
+        time.advance(RETENTION.plus(MINUTE));
         assertThat(peer.held()).isEmpty();
-        assertThat(peer.state.removedCids().next()).isNull();
     }
 
     @Test
@@ -252,7 +254,7 @@ class LocalTrashTest {
         peer.trash.close();
         peer.startTrash(RETENTION);
         assertThat(peer.figure("pinion_trash_pins")).isZero();
-        peer.service(ReclaimableContent.class).releaseAll();
+        peer.emptyTrash();
         assertThat(peer.held()).containsExactly(1);
     }
 
@@ -260,7 +262,7 @@ class LocalTrashTest {
     void onlyContentThatIsNotPinnedAgainIsListedAsReclaimable() {
         trash(1, 2);
         peer.write(batch -> peer.state.put(batch, everywhere(2)));
-        ReclaimablePins content = (ReclaimablePins) peer.service(ReclaimableContent.class);
+        ReclaimableContent content = peer.service(ReclaimableContent.class);
 
         assertThat(content.roots().take(10)).containsExactly(cid(1));
         assertThat(List.of(cid(1), cid(2), cid(3)))
@@ -279,18 +281,21 @@ class LocalTrashTest {
     }
 
     @Test
-    void besideKuboOnlyTheExcessIsReleasedAlthoughKuboHasNotCollectedIt() {
-        trash(1, 2, 3, 4);
-        peer.repo = new RepoStat(850, 1000);
-        time.advance(MINUTE);
-        assertThat(peer.held()).hasSize(4);
-
+    void besideAFullKuboTheTrashStaysAndSaysHowMuchItHolds() {
+        ReclaimableContent content = peer.service(ReclaimableContent.class);
+        assertThat(content.advice()).isEmpty();
+        peer.world.services.put(PinSizes.class, stub(PinSizes.class, Map.of("size", cid -> OptionalLong.of(2_000))));
+        trash(1, 2, 3, 3, 4);
+        peer.pin(everywhere(4));
         peer.repo = new RepoStat(1000, 1000);
-        time.advance(MINUTE.multipliedBy(5));
-        assertThat(peer.held()).containsExactly(3, 4);
 
-        peer.service(StatusListener.class).statusChanged(cid(9), TrackerStatus.PIN_ERROR, "disk full: no space", 1);
-        assertThat(peer.held()).isEmpty();
+        time.advance(MINUTE.multipliedBy(5));
+        assertThat(peer.held()).containsExactlyInAnyOrder(1, 2, 3, 4);
+        assertThat(content.advice()).contains("3 pins with 6.0 kB", "trash empty");
+
+        peer.trash.close();
+        peer.startTrash(RETENTION);
+        assertThat(peer.service(ReclaimableContent.class).advice()).contains("3 pins with 6.0 kB");
     }
 
     @Test
@@ -305,7 +310,7 @@ class LocalTrashTest {
         assertThat(problems.problems()).extracting(Problem::code).containsExactly("trash-stuck");
         assertThat(peer.held()).containsExactly(1, 2);
 
-        peer.service(ReclaimableContent.class).releaseAll();
+        peer.emptyTrash();
         assertThat(peer.held()).isEmpty();
         peer.diskFull = false;
         time.advance(MINUTE);
@@ -331,7 +336,7 @@ class LocalTrashTest {
     void manyUnpinsAreReleasedInBatches() {
         trash(IntStream.range(0, 3 * LocalTrash.BATCH).toArray());
         assertThat(peer.figure("pinion_trash_pins")).isEqualTo(3 * LocalTrash.BATCH);
-        peer.service(ReclaimableContent.class).releaseAll();
+        peer.emptyTrash();
         assertThat(peer.held()).isEmpty();
         assertThat(peer.figure("pinion_trash_released")).isEqualTo(3 * LocalTrash.BATCH);
     }
@@ -347,8 +352,12 @@ class LocalTrashTest {
         peer.service(ReclaimableContent.class).release(TrashPeer.COPY_BYTES);
 
         assertThat(peer.held()).containsExactly(1, 3);
+        ProblemSource problems = peer.service(ProblemSource.class);
+        assertThat(problems.problems()).extracting(Problem::code).containsExactly("trash-displaced");
         time.advance(RETENTION.plus(MINUTE));
-        assertThat(events).singleElement().asString().contains("removed 2 pins", "because space is needed");
+        assertThat(events).singleElement().asString().contains("removed 2 pins", "because a repair needs the space");
+        time.advance(Duration.ofDays(1));
+        assertThat(problems.problems()).isEmpty();
     }
 
     @Test

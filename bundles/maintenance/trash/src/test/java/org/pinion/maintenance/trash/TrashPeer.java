@@ -30,6 +30,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
@@ -137,11 +138,16 @@ final class TrashPeer {
     }
 
     static Map<String, Object> section(Duration retention) {
-        return Map.of("retention", GoDuration.format(retention), "kubo.high.water", 85);
+        return Map.of("retention", GoDuration.format(retention));
     }
 
     <T> T service(Class<T> type) {
         return world.services.part(type).get();
+    }
+
+    /** Does what {@code trash empty} does at this peer. */
+    void emptyTrash() {
+        ((TrashReleaseJob) service(ReclaimableContent.class)).empty().join();
     }
 
     /** Changes the pin set as a consensus does, without notifying anybody. */

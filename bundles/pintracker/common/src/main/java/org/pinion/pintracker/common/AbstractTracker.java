@@ -374,7 +374,7 @@ public abstract class AbstractTracker
 
     @Override
     public final List<Problem> problems() {
-        return engine.pins().problems();
+        return engine.problems();
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.intake.PinThrottle;
@@ -42,6 +43,7 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.part.Part;
@@ -164,7 +166,7 @@ final class TrackerEngine {
                 dependencies.parts.of(ReplicaCheck.class),
                 intake::processed,
                 this::release));
-        gate = new UnpinGate(log, lane, dependencies.parts, workLeft);
+        gate = new UnpinGate(executors, lane, dependencies.parts, workLeft);
         nodePins = new NodePinWriter(
                 lane, rows, dependencies.follower ? new FollowerPins(dependencies.store, rows) : null);
         releases = new CopyReleases(operations, rows, this::unpinIfDue);
@@ -232,12 +234,18 @@ final class TrackerEngine {
         return gate.keeps(cid);
     }
 
+    /** The problems of failed pins, a stuck queue and an absent trash. */
+    List<Problem> problems() {
+        return Stream.concat(runner.problems().stream(), gate.problems().stream())
+                .toList();
+    }
+
     /** The registry of operation listeners. */
     OperationObserver observer() {
         return observer;
     }
 
-    /** The pin operations, for their counts and problems. */
+    /** The pin operations, for their counts. */
     PinRunner pins() {
         return runner;
     }

@@ -91,6 +91,8 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
   'placement-tag-unknown': {title: 'A placement rule names an unknown tag', link: PLACEMENT},
   'scrub-overdue': {title: 'The scrub is overdue on PEER', link: SCRUB},
   'scrub-incomplete': {title: 'The scrub skipped pins on PEER', link: SCRUB},
+  'trash-displaced': {title: 'A repair has shortened the trash on PEER', link: STORAGE},
+  'trash-stopped': {title: 'The trash is not running on PEER'},
   'trash-stuck': {title: 'The trash is stalled on PEER', link: ['Trash', '#/trash']},
   'ipfs-gc-blocked': {title: 'Garbage collection is blocked on PEER', link: STORAGE},
   'ipfs-codec-missing': {title: 'A codec is missing on PEER'},

@@ -236,7 +236,8 @@ public final class Blockstore {
         if (held != null && held.highWaterPercent() > 0) {
             limit.awaitSpaceBelow(this, all, held.highWaterPercent());
         }
-        limit.retryingWhenFull(this, all, held != null, () -> write(all, held, isUnlogged, present));
+        limit.retryingWhenFull(
+                this, all, held != null && held.isForRepair(), () -> write(all, held, isUnlogged, present));
         List<Block> damaged =
                 present.stream().filter(block -> stored(block.cid()) == null).toList();
         if (!damaged.isEmpty()) {

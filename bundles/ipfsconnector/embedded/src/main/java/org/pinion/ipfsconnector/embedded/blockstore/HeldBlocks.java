@@ -48,6 +48,7 @@ public final class HeldBlocks implements Keep {
     private boolean spilled;
     private boolean mayLeaveGarbage;
     private volatile int highWaterPercent;
+    private volatile boolean isForRepair;
     private volatile boolean handedOver;
     private volatile boolean keepsSubtrees = true;
 
@@ -148,6 +149,15 @@ public final class HeldBlocks implements Keep {
 
     int highWaterPercent() {
         return highWaterPercent;
+    }
+
+    /** Lets the blocks under this hold displace the trash, because they restore a damaged pin. */
+    public void markAsRepair() {
+        isForRepair = true;
+    }
+
+    boolean isForRepair() {
+        return isForRepair;
     }
 
     /** Protects only the blocks themselves. Otherwise holding the root of a listed subtree protects all of it. */

@@ -23,13 +23,18 @@ public interface SpaceReclaimer {
         public void stored(long totalBytes) {}
 
         @Override
-        public boolean awaitSpace(long bytes, boolean isForPin) {
+        public boolean awaitSpace(long bytes, boolean isForRepair) {
             return false;
         }
 
         @Override
         public boolean allowsCaching(RepoStat stat) {
             return true;
+        }
+
+        @Override
+        public String withAdvice(String message) {
+            return message;
         }
     };
 
@@ -39,11 +44,14 @@ public interface SpaceReclaimer {
     /**
      * Frees space for a write that was refused, and waits a bounded time for that.
      *
-     * @param isForPin whether the write belongs to an add or a pin; only those displace content that is still pinned
+     * @param isForRepair whether the write belongs to the repair of a live pin; only those displace the trash
      * @return whether the write fits now
      */
-    boolean awaitSpace(long bytes, boolean isForPin);
+    boolean awaitSpace(long bytes, boolean isForRepair);
 
     /** Whether a blockstore of that size may keep blocks that were only read. */
     boolean allowsCaching(RepoStat stat);
+
+    /** Appends to a message about a lack of space how much the trash holds. Must not block. */
+    String withAdvice(String message);
 }

@@ -66,7 +66,7 @@ public final class StorageLimit {
     }
 
     /** Runs a write, and repeats it if it was refused for lack of space and that space has been freed since. */
-    void retryingWhenFull(Blockstore store, Iterable<Block> blocks, boolean isForPin, Runnable write) {
+    void retryingWhenFull(Blockstore store, Iterable<Block> blocks, boolean isForRepair, Runnable write) {
         for (int attempt = 1; ; attempt++) {
             try {
                 write.run();
@@ -75,11 +75,19 @@ public final class StorageLimit {
                 }
                 return;
             } catch (ClusterException refused) {
-                if (!isFull(refused) || attempt == MAX_ATTEMPTS || !awaitSpace(store, blocks, isForPin)) {
+                if (!isFull(refused)) {
                     throw refused;
+                }
+                if (attempt == MAX_ATTEMPTS || !awaitSpace(store, blocks, isForRepair)) {
+                    throw new ClusterException(ErrorCode.STORAGE, withAdvice(refused.getMessage()), refused);
                 }
             }
         }
+    }
+
+    /** Appends to a message about a lack of space how much the trash holds. */
+    public String withAdvice(String message) {
+        return reclaimer.withAdvice(message);
     }
 
     /** Whether a write has failed for lack of space. */
@@ -93,7 +101,7 @@ public final class StorageLimit {
         return percent == 0 ? capacity : capacity / 100 * percent;
     }
 
-    /** Whether that many more bytes stay below the high-water mark, and below the watermark at which the trash gives way. */
+    /** Whether that many more bytes stay below the high-water mark, and below the watermark of the garbage collection. */
     public boolean hasSpare(Blockstore store, long bytes, int percent) {
         long capacity = recentCapacity(store);
         long stored = store.bytes();
@@ -114,6 +122,11 @@ public final class StorageLimit {
     /** Waits a bounded time until that many bytes are free or all garbage is collected. No trash is released for it. */
     public void collectGarbageFor(long bytes) {
         reclaimer.awaitSpace(bytes, false);
+    }
+
+    /** As {@link #collectGarbageFor}, but the oldest trash gives way if the garbage is not enough. Returns whether the bytes are free. */
+    public boolean displaceTrashFor(long bytes) {
+        return reclaimer.awaitSpace(bytes, true);
     }
 
     /** Records that a pin of that size was refused, and names the limit that it would exceed. */
@@ -146,20 +159,20 @@ public final class StorageLimit {
         if (wanted == 0 || stat.repoBytes() + wanted <= mark) {
             return;
         }
-        if (wanted > mark || !reclaimer.awaitSpace(wanted + stat.storageMaxBytes() - mark, true)) {
+        if (wanted > mark || !reclaimer.awaitSpace(wanted + stat.storageMaxBytes() - mark, false)) {
             throw new ClusterException(
                     ErrorCode.STORAGE,
-                    DISK_FULL + ": the IPFS node would have " + (store.bytes() + wanted) + " of its "
+                    withAdvice(DISK_FULL + ": the IPFS node would have " + (store.bytes() + wanted) + " of its "
                             + stat.storageMaxBytes() + " bytes, which is above the high-water mark of " + percent
                             + "% (maintenance.sizes.high_water_percent); unpin content, add a disk or raise "
-                            + SETTING);
+                            + SETTING));
         }
     }
 
-    private boolean awaitSpace(Blockstore store, Iterable<Block> blocks, boolean isForPin) {
+    private boolean awaitSpace(Blockstore store, Iterable<Block> blocks, boolean isForRepair) {
         long wanted = missingBytes(store, blocks);
         // nothing is given up for a write that would not even fit into an empty store
-        return wanted <= maxBytes && reclaimer.awaitSpace(wanted, isForPin);
+        return wanted <= maxBytes && reclaimer.awaitSpace(wanted, isForRepair);
     }
 
     private static long missingBytes(Blockstore store, Iterable<Block> blocks) {
@@ -220,8 +233,8 @@ public final class StorageLimit {
         }
         return List.of(new Problem(
                 "ipfs-full",
-                "disk full: the blocks of the IPFS node have " + bytes + " bytes, " + SETTING + " is " + maxBytes
-                        + "; new content is refused: raise it, or unpin some and run \"ipfs gc\"",
+                withAdvice("disk full: the blocks of the IPFS node have " + bytes + " bytes, " + SETTING + " is "
+                        + maxBytes + "; new content is refused: raise it, or unpin some and run \"ipfs gc\""),
                 first.since()));
     }
 

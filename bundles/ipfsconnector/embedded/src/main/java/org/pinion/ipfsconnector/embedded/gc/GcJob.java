@@ -22,7 +22,9 @@ import org.pinion.ipfsconnector.embedded.blockstore.SpaceReclaimer;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
@@ -42,6 +44,7 @@ final class GcJob implements SpaceReclaimer, AutoCloseable {
     private final SpaceRequests requests;
     private final GcStatus status;
     private final Executors executors;
+    private final Part<ReclaimableContent> trash;
     private final Job job;
     /** The size of all blocks at which a write wakes the job; the maximum while a check is due anyway. */
     private final AtomicLong wakeAtBytes = new AtomicLong(Long.MAX_VALUE);
@@ -66,6 +69,7 @@ final class GcJob implements SpaceReclaimer, AutoCloseable {
         this.requests = requests;
         this.status = status;
         this.executors = executors;
+        trash = parts.of(ReclaimableContent.class);
         job = Job.define("ipfs.gc", JobScope.EVERY_PEER, parts, executors).build(this::step);
         backoff = new GcBackoff(executors.nanoTime());
         if (settings.watermarkPercent() > 0) {
@@ -89,8 +93,8 @@ final class GcJob implements SpaceReclaimer, AutoCloseable {
     }
 
     @Override
-    public boolean awaitSpace(long bytes, boolean isForPin) {
-        return requests.await(bytes, isForPin, settings.writeTimeout(), () -> {
+    public boolean awaitSpace(long bytes, boolean isForRepair) {
+        return requests.await(bytes, isForRepair, settings.writeTimeout(), () -> {
             job.wake();
             if (closed) {
                 requests.refuse(requests.current());
@@ -101,6 +105,11 @@ final class GcJob implements SpaceReclaimer, AutoCloseable {
     @Override
     public boolean allowsCaching(RepoStat stat) {
         return stat.repoBytes() < settings.cacheLimitBytes(stat);
+    }
+
+    @Override
+    public String withAdvice(String message) {
+        return ReclaimableContent.withAdvice(message, trash.now());
     }
 
     /** Reports failures instead of throwing them, because the runner's backoff would delay writes that wait for space. */

@@ -29,6 +29,7 @@ import org.pinion.json.model.gc.PeerGcStatus;
 import org.pinion.json.model.gc.PeerGcStatus.GcRun;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.observations.Figure;
@@ -160,20 +161,20 @@ final class GcStatus {
         synchronized (this) {
             releases++;
         }
-        String message = "the oldest content of the trash was given up because " + bytes + " bytes were needed";
+        String message = "the oldest content of the trash was given up because a repair needed " + bytes + " bytes";
         LOG.info("{}", message);
         events.accept(new Event("gc.released", Map.of("bytes", bytes, "message", message)));
     }
 
-    /** Records that nothing is left that could be collected or unpinned. */
-    synchronized void exhausted(RepoStat stat) {
+    /** Records that nothing is left that could be collected. */
+    synchronized void exhausted(RepoStat stat, @Nullable ReclaimableContent trash) {
         if (stat.repoBytes() >= settings.watermarkBytes(stat)) {
-            String text = "pinned content and running adds take " + stat.repoBytes() + " of the IPFS node's "
+            String text = "pinned content, the trash and running adds take " + stat.repoBytes() + " of the IPFS node's "
                     + stat.storageMaxBytes() + " bytes, so garbage collection cannot get below the watermark of "
                     + settings.watermarkPercent() + "%; add a peer or a disk, unpin content, or raise"
                     + " the capacity with \"config set --peer NAME ipfs_connector.embedded.storage_max SIZE\" if the disk has the space";
             Instant since = aboveWatermark == null ? clock.instant() : aboveWatermark.since();
-            aboveWatermark = new Problem("ipfs-above-watermark", text, since);
+            aboveWatermark = new Problem("ipfs-above-watermark", ReclaimableContent.withAdvice(text, trash), since);
         }
     }
 

@@ -25,6 +25,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoGc.Removed;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
@@ -35,6 +36,7 @@ import org.pinion.spi.informer.InformerTrigger;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.query.Queries;
 
 /** The garbage collection of one embedded node. It registers its own problems, metrics and status query. Thread-safe. */
@@ -42,7 +44,7 @@ public final class NodeGc implements AutoCloseable {
     private final Lane lane;
     private final GcStatus status;
     private final GcRunner runner;
-    private final ReclaimableSources sources;
+
     private final GcJob job;
     private final AtomicBoolean operatorRuns = new AtomicBoolean();
 
@@ -60,14 +62,22 @@ public final class NodeGc implements AutoCloseable {
         status = new GcStatus(
                 settings, executors.clock(), event -> publish(events, event), () -> ended(informers.now()));
         runner = new GcRunner(settings, node.network(), executors, lane, status, new AwaitedPins(parts));
-        sources = new ReclaimableSources(parts);
+        Part<ReclaimableContent> trash = parts.of(ReclaimableContent.class);
         SpaceRequests requests = new SpaceRequests();
-        SpaceRecovery recovery = new SpaceRecovery(settings, runner, sources, requests, status);
+        SpaceRecovery recovery = new SpaceRecovery(settings, runner, trash, requests, status);
         job = new GcJob(settings, node.repos(), recovery, requests, status, parts, executors);
         parts.provide(ProblemSource.class, status::problems);
         parts.provide(FigureSource.class, status::figures);
         new Queries(parts)
-                .answer(GcStatus.QUERY, (caller, request) -> report(node.repos().get()));
+                .answer(
+                        GcStatus.QUERY,
+                        (caller, request) ->
+                                status.report(available(node).blocks().stat()));
+        new Queries(parts)
+                .answer(
+                        TrashProtocol.GIVE_WAY,
+                        (caller, request) -> new TrashProtocol.Freed(
+                                available(node).pinner().freeForRepair(request.freeBytes(), trash.now())));
     }
 
     private static void publish(Part<EventLog> events, Event event) {
@@ -92,7 +102,7 @@ public final class NodeGc implements AutoCloseable {
 
     /** A collection that an operator asked for. It waits for an automatic one, and fails beside another operator's. */
     public Cursor<Removed> collect(NodeRepo repo) {
-        return new OperatorGarbageRun(operatorRuns, sources, () -> {
+        return new OperatorGarbageRun(operatorRuns, () -> {
             repo.blocks().receipts().awaitRecent();
             return runner.start(repo, GcTrigger.OPERATOR);
         });
@@ -121,10 +131,11 @@ public final class NodeGc implements AutoCloseable {
         lane.close();
     }
 
-    private GcStatus.Report report(@Nullable NodeRepo repo) {
+    private static NodeRepo available(Node node) {
+        NodeRepo repo = node.repos().get();
         if (repo == null) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "the datastore is unavailable; try again");
         }
-        return status.report(repo.blocks().stat());
+        return repo;
     }
 }

@@ -16,14 +16,13 @@ package org.pinion.ipfsconnector.embedded.gc;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.RepoGc.Removed;
 import org.pinion.spi.ipfsconnector.GarbageRun;
 
-/** A collection that was asked for. It first unpins all reclaimable content, such as the trash. For one thread. */
+/** A collection that was asked for. For one thread. */
 final class OperatorGarbageRun implements GarbageRun {
     private final AtomicBoolean exclusive;
-    private final ReclaimableSources sources;
+
     private final Supplier<GcRunner.Run> starter;
     private GcRunner.@Nullable Run run;
     private boolean begun;
@@ -34,9 +33,9 @@ final class OperatorGarbageRun implements GarbageRun {
      *
      * @param exclusive true while one such collection runs
      */
-    OperatorGarbageRun(AtomicBoolean exclusive, ReclaimableSources sources, Supplier<GcRunner.Run> starter) {
+    OperatorGarbageRun(AtomicBoolean exclusive, Supplier<GcRunner.Run> starter) {
         this.exclusive = exclusive;
-        this.sources = sources;
+
         this.starter = starter;
     }
 
@@ -50,14 +49,6 @@ final class OperatorGarbageRun implements GarbageRun {
                 throw GcRunner.alreadyRunning();
             }
             begun = true;
-            try {
-                sources.releaseAll();
-            } catch (RuntimeException failed) {
-                return new Removed(
-                        null,
-                        "the trash was not emptied, so its content stays: "
-                                + ClusterException.of(failed).getMessage());
-            }
         }
         if (run == null) {
             run = starter.get();

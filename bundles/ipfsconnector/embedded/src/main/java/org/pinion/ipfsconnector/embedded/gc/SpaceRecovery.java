@@ -16,10 +16,12 @@ package org.pinion.ipfsconnector.embedded.gc;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.spi.RepoStat;
+import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.part.Part;
 
 /**
- * Frees space without an operator: first it collects garbage, which includes cached blocks, and only then it unpins as
- * much reclaimable content as is still needed. For one thread at a time; blocks.
+ * Frees space without an operator: it collects garbage, which includes cached blocks. Only if the repair of a live pin
+ * still lacks space after that, it unpins as much of the trash as is needed. For one thread at a time; blocks.
  */
 final class SpaceRecovery {
     /** The share of the capacity that is freed beyond the need, so that the next write does not start another walk. */
@@ -31,15 +33,19 @@ final class SpaceRecovery {
 
     private final GcSettings settings;
     private final GcRunner runner;
-    private final ReclaimableSources sources;
+    private final Part<ReclaimableContent> trash;
     private final SpaceRequests requests;
     private final GcStatus status;
 
     SpaceRecovery(
-            GcSettings settings, GcRunner runner, ReclaimableSources sources, SpaceRequests requests, GcStatus status) {
+            GcSettings settings,
+            GcRunner runner,
+            Part<ReclaimableContent> trash,
+            SpaceRequests requests,
+            GcStatus status) {
         this.settings = settings;
         this.runner = runner;
-        this.sources = sources;
+        this.trash = trash;
         this.requests = requests;
         this.status = status;
     }
@@ -61,25 +67,23 @@ final class SpaceRecovery {
                 // unpinning would free nothing
                 return false;
             }
-            // blocks that were read during the collection survived it, and must not displace the trash
+            // blocks that were read during the collection survived it, and the next one removes them
             long cached = store.garbage().cachedBytes() - cachedBefore;
             RepoStat stat = store.stat();
-            long excess = stat.repoBytes() - cached - settings.watermarkBytes(stat) + 1;
-            // a disk that is unmounted for a moment must not cost the trash
-            boolean keepsWatermark =
-                    settings.watermarkPercent() > 0 && !store.damage().disks().hasFailedDisk();
-            if (excess > 0) {
+            boolean staysAbove = stat.repoBytes() - cached >= settings.watermarkBytes(stat);
+            if (staysAbove) {
                 store.garbage().rememberIfCollected();
             }
-            long needed = Math.max(keepsWatermark ? excess : 0, requests.shortfallOfPins(store));
+            long needed = requests.shortfallOfRepairs(store);
             long margin = GcSettings.share(stat, MARGIN_PERCENT);
-            if (needed <= 0 || releases == MAX_RELEASES) {
-                return freed > margin / 2;
-            }
             // content that shares its blocks with other pins frees less than its size, so later rounds ask for more
             long asked = (needed + margin) << Math.max(0, releases - 1);
-            if (!sources.release(asked)) {
-                status.exhausted(stat);
+            ReclaimableContent content = trash.now();
+            if (needed <= 0 || releases == MAX_RELEASES || content == null || !content.release(asked)) {
+                // a failed disk is a problem of its own
+                if (staysAbove && !store.damage().disks().hasFailedDisk()) {
+                    status.exhausted(stat, content);
+                }
                 return freed > margin / 2;
             }
             status.released(asked);

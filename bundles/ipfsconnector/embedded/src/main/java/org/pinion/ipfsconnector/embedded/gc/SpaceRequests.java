@@ -28,11 +28,11 @@ final class SpaceRequests {
     private final Set<Request> waiting = ConcurrentHashMap.newKeySet();
 
     /** One write; see {@link SpaceReclaimer#awaitSpace}. */
-    record Request(long bytes, boolean isForPin, CompletableFuture<Boolean> fits) {}
+    record Request(long bytes, boolean isForRepair, CompletableFuture<Boolean> fits) {}
 
     /** Registers a write, runs {@code onRegistered}, and returns whether the write was granted in time. */
-    boolean await(long bytes, boolean isForPin, Duration timeout, Runnable onRegistered) {
-        Request request = new Request(bytes, isForPin, new CompletableFuture<>());
+    boolean await(long bytes, boolean isForRepair, Duration timeout, Runnable onRegistered) {
+        Request request = new Request(bytes, isForRepair, new CompletableFuture<>());
         waiting.add(request);
         try {
             onRegistered.run();
@@ -71,10 +71,10 @@ final class SpaceRequests {
         request.fits().complete(fits);
     }
 
-    /** The bytes that must be freed for the largest write of an add or pin; zero or less if none waits. */
-    long shortfallOfPins(Blockstore store) {
+    /** The bytes that must be freed for the largest write of a repair; zero or less if none waits. */
+    long shortfallOfRepairs(Blockstore store) {
         return waiting.stream()
-                .filter(Request::isForPin)
+                .filter(Request::isForRepair)
                 .mapToLong(request -> store.shortfall(request.bytes()))
                 .max()
                 .orElse(0);

@@ -25,13 +25,12 @@ import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.pintracker.PinErrors;
 
 /**
- * Lets one attempt of a new pin store blocks beyond the spare space only if the whole pin fits, because such writes displace the
- * trash. See bundles/ipfsconnector/embedded/README.md, "Whether a pin fits". For the pin's thread.
+ * Lets one attempt of a new pin store blocks beyond the spare space only if the whole pin fits, because a pin that fails halfway
+ * wastes its download and takes the space of others. See bundles/ipfsconnector/embedded/README.md, "Whether a pin fits". For the pin's thread.
  */
 final class PinAdmission implements WalkSink, AutoCloseable {
     private final PinSpace space;
@@ -39,7 +38,7 @@ final class PinAdmission implements WalkSink, AutoCloseable {
     private final Attempt attempt;
     private final @Nullable Refusal earlier;
 
-    /** The blocks that the dry run has reached. They stay held, so that those in the trash are not collected and fetched again. */
+    /** The blocks that the dry run has reached. They stay held, so that those that are garbage are not collected and fetched again. */
     private @Nullable HeldBlocks measured;
 
     private long declared;
@@ -62,13 +61,7 @@ final class PinAdmission implements WalkSink, AutoCloseable {
      * @param held the hold of its walk
      * @param highWaterPercent 0 if the pin may fill the store
      */
-    record Attempt(
-            Root root,
-            HeldBlocks held,
-            int highWaterPercent,
-            SizeLimit sizeLimit,
-            @Nullable ReclaimableContent trash,
-            Dag dag) {}
+    record Attempt(Root root, HeldBlocks held, int highWaterPercent, SizeLimit sizeLimit, Dag dag) {}
 
     /** The DAG of the pin. The methods block. */
     interface Dag {
@@ -138,7 +131,7 @@ final class PinAdmission implements WalkSink, AutoCloseable {
     }
 
     private boolean isAvailable(long bytes) {
-        return bytes <= limit() && bytes <= space.available(bytes, attempt.highWaterPercent(), attempt.trash());
+        return bytes <= space.available(attempt.highWaterPercent());
     }
 
     private long measureAndReserve(List<Block> atHand) {
@@ -194,8 +187,7 @@ final class PinAdmission implements WalkSink, AutoCloseable {
     /** The stored blocks of the pin that the next attempt will find among the available space. */
     private long ownBytes() {
         HeldBlocks reached = measured;
-        return Math.max(
-                written, space.reclaimable().countHeld(reached == null ? attempt.held() : reached, attempt.trash()));
+        return Math.max(written, space.reclaimable().countHeld(reached == null ? attempt.held() : reached));
     }
 
     private static long withMargin(long bytes) {
@@ -207,19 +199,21 @@ final class PinAdmission implements WalkSink, AutoCloseable {
     }
 
     private long availableAfterGc(long wanted) {
-        return space.availableAfterGc(wanted, attempt.highWaterPercent(), attempt.trash());
+        return space.availableAfterGc(wanted, attempt.highWaterPercent());
     }
 
     private ClusterException error(Refusal refusal, long available) {
         String limit = store.limit().refusePin(store, refusal.needed(), attempt.highWaterPercent());
         return new ClusterException(
                 ErrorCode.STORAGE,
-                PinErrors.DISK_FULL + ": the pin needs at least " + refusal.needed() + " bytes"
-                        + (refusal.declared() > refusal.needed()
-                                ? " (its root declares " + refusal.declared() + ")"
-                                : "")
-                        + ", and at most " + Math.max(0, available) + " can be made free; " + limit
-                        + ". Unpin content, add a disk or raise the limit, and it is fetched; \"recover\" measures it again");
+                store.limit()
+                        .withAdvice(
+                                PinErrors.DISK_FULL + ": the pin needs at least " + refusal.needed() + " bytes"
+                                        + (refusal.declared() > refusal.needed()
+                                                ? " (its root declares " + refusal.declared() + ")"
+                                                : "")
+                                        + ", and at most " + Math.max(0, available) + " can be made free; " + limit
+                                        + ". Unpin content, add a disk or raise the limit, and it is fetched; \"recover\" measures it again"));
     }
 
     /** Records that the pin has been written. */

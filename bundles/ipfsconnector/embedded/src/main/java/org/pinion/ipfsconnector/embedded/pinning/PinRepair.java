@@ -75,6 +75,7 @@ final class PinRepair {
                                 + " times; check this disk");
             }
             try (HeldBlocks held = blocks.holds().open()) {
+                held.markAsRepair();
                 // a disk that returns may bring the blocks for which the walk is waiting
                 long disks = blocks.damage().disks().revision();
                 PinWalk walk = walks.create(

@@ -59,23 +59,28 @@ final class PinSpace {
         return reclaimable;
     }
 
-    /** The bytes that fit below a high-water mark if the trash gives way. The count may stop at {@code wanted}. Blocks. */
-    long available(long wanted, int percent, @Nullable ReclaimableContent trash) {
+    /** The bytes that fit below a high-water mark. */
+    long available(int percent) {
         RepoStat stat = store.stat();
-        long free = StorageLimit.mark(stat.storageMaxBytes(), percent) - stat.repoBytes();
-        return wanted <= free ? free : Math.max(0, free + reclaimable.count(trash, wanted - free));
+        return Math.max(0, StorageLimit.mark(stat.storageMaxBytes(), percent) - stat.repoBytes());
     }
 
-    /** As {@link #available}, but collects the garbage if that is not enough, because nothing else tells its size. */
-    long availableAfterGc(long wanted, int percent, @Nullable ReclaimableContent trash) {
-        long available = available(wanted, percent, trash);
-        if (available >= wanted) {
-            return available;
+    /** As {@link #available}, but collects the garbage if less than {@code wanted} fits, because nothing else tells its size. Blocks. */
+    long availableAfterGc(long wanted, int percent) {
+        if (available(percent) < wanted) {
+            long capacity = store.stat().storageMaxBytes();
+            store.limit().collectGarbageFor(capacity - StorageLimit.mark(capacity, percent) + wanted);
         }
-        RepoStat stat = store.stat();
-        long mark = StorageLimit.mark(stat.storageMaxBytes(), percent);
-        store.limit().collectGarbageFor(stat.storageMaxBytes() - Math.min(mark, stat.repoBytes()) + wanted - available);
-        return available(wanted, percent, trash);
+        return available(percent);
+    }
+
+    /** See {@link Pinner#freeForRepair}. */
+    boolean freeForRepair(long bytes, @Nullable ReclaimableContent trash) {
+        long lacking = bytes - availableAfterGc(bytes, 0);
+        return lacking <= 0
+                || (trash != null
+                        && reclaimable.count(trash, lacking) >= lacking
+                        && store.limit().displaceTrashFor(bytes));
     }
 
     /** The bytes that running pins have measured and not stored yet. */

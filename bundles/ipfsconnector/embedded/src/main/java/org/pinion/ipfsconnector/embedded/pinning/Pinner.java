@@ -76,12 +76,8 @@ public final class Pinner {
      * The services that decide how large a pin may be.
      *
      * @param sizes records the size of the pin; null if no bundle does
-     * @param trash the content that can give way to the pin; null if there is none
      */
-    public record Limits(
-            Guards guards,
-            @Nullable SizeRecorder sizes,
-            @Nullable ReclaimableContent trash) {}
+    public record Limits(Guards guards, @Nullable SizeRecorder sizes) {}
 
     public Pinner(
             Blockstore blocks,
@@ -154,8 +150,7 @@ public final class Pinner {
         try (HeldBlocks held = blocks.holds().open();
                 PinAdmission admission = new PinAdmission(
                         space,
-                        new PinAdmission.Attempt(
-                                new Root(cid, pin.maxDepth()), held, highWater, sizeLimit, limits.trash(), dag))) {
+                        new PinAdmission.Attempt(new Root(cid, pin.maxDepth()), held, highWater, sizeLimit, dag))) {
             long epoch = blocks.damage().epoch();
             long findings = blocks.damage().findings();
             SkippedSubtrees skipped = new SkippedSubtrees(blocks, health.subtrees(), held);
@@ -279,6 +274,14 @@ public final class Pinner {
     /** See {@link org.pinion.spi.ipfsconnector.SpaceRefusals#reconsider}. */
     public void reconsider(Predicate<Cid> roots) {
         space.reconsider(roots);
+    }
+
+    /**
+     * Makes that many bytes of the capacity free for the copies that a repair is to allocate here, and returns whether they are. The
+     * oldest trash gives way, but only if the garbage is not enough and the trash is. Blocks.
+     */
+    public boolean freeForRepair(long bytes, @Nullable ReclaimableContent trash) {
+        return space.freeForRepair(bytes, trash);
     }
 
     /** Fetches blocks that were found damaged after the first walk had passed them. */

@@ -23,7 +23,6 @@ import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.capacity.ReclaimableContent;
-import org.pinion.spi.capacity.ReclaimablePins;
 import org.pinion.spi.flow.Cursor;
 
 /**
@@ -49,11 +48,8 @@ public final class ReclaimableBytes {
         this.nanoTime = nanoTime;
     }
 
-    /** The bytes of the blocks that only the content keeps. The count may stop once it has reached {@code enough}. */
-    public long count(@Nullable ReclaimableContent content, long enough) {
-        if (!(content instanceof ReclaimablePins trash)) {
-            return content == null ? 0 : store.bytes();
-        }
+    /** The bytes of the blocks that only the trash keeps. The count may stop once it has reached {@code enough}. */
+    public long count(ReclaimableContent trash, long enough) {
         long begun = nanoTime.getAsLong();
         Total last = lastTotal;
         if (last != null && last.bytes() < enough && begun - last.untilNanos() < 0) {
@@ -70,7 +66,7 @@ public final class ReclaimableBytes {
         return bytes;
     }
 
-    private long countPin(Cid root, ReclaimablePins trash) {
+    private long countPin(Cid root, ReclaimableContent trash) {
         AtomicLong bytes = new AtomicLong();
         Predicate<Cid> visitor = block -> {
             if (store.holds().isHeld(block)) {
@@ -82,7 +78,7 @@ public final class ReclaimableBytes {
                     .filter(first -> first.cid().equals(root))
                     .isPresent();
             if (isFirst) {
-                bytes.addAndGet(sizeUnlessKept(block, trash));
+                bytes.addAndGet(sizeUnlessKept(block, pin -> !trash.isReclaimable(pin.cid())));
             }
             return true;
         };
@@ -93,20 +89,20 @@ public final class ReclaimableBytes {
         return bytes.get();
     }
 
-    /** The bytes of a hold's blocks that are garbage or reclaimable once it is closed; 0 while the index cannot tell. */
-    public long countHeld(HeldBlocks held, @Nullable ReclaimableContent content) {
+    /** The bytes of a hold's blocks that are garbage once it is closed; 0 while the index cannot tell. */
+    public long countHeld(HeldBlocks held) {
         AtomicLong bytes = new AtomicLong();
         if (pins.index().isComplete()) {
             held.forEach(
-                    store.datastore(), some -> some.forEach(block -> bytes.addAndGet(sizeUnlessKept(block, content))));
+                    store.datastore(),
+                    some -> some.forEach(block -> bytes.addAndGet(sizeUnlessKept(block, pin -> true))));
         }
         return bytes.get();
     }
 
-    private long sizeUnlessKept(Cid block, @Nullable ReclaimableContent content) {
+    private long sizeUnlessKept(Cid block, Predicate<PinStore.Root> stays) {
         Entry entry = store.recordedEntry(block.multihash());
-        Predicate<PinStore.Root> stays =
-                pin -> !(content instanceof ReclaimablePins trash && trash.isReclaimable(pin.cid()));
+
         return entry == null || pins.index().findPin(block, stays).isPresent() ? 0 : entry.bytes();
     }
 }

@@ -13,10 +13,13 @@
  */
 package org.pinion.maintenance.repair.common;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
+import org.pinion.spi.capacity.PeerSpace;
+import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.CopyCosts;
@@ -26,10 +29,12 @@ import org.pinion.toolkit.internal.DiskUse;
 public final class CopySpace implements CopyCosts {
     private final Part<CopyCosts> costs;
     private final Part<DiskUse> use;
+    private final Part<PeerSpaces> spaces;
 
     CopySpace(Parts parts) {
         costs = parts.of(CopyCosts.class);
         use = parts.of(DiskUse.class);
+        spaces = parts.of(PeerSpaces.class);
     }
 
     @Override
@@ -56,6 +61,11 @@ public final class CopySpace implements CopyCosts {
         if (known != null) {
             known.reserve(pin, target, bytes);
         }
+    }
+
+    /** The storage of a peer; empty if it is unknown. */
+    public Optional<PeerSpace> of(PeerId peer) {
+        return Optional.ofNullable(spaces.now()).flatMap(known -> known.of(peer));
     }
 
     /** The sum of the known sizes of the pins that are allocated to a peer; 0 if it is unknown. */

@@ -49,6 +49,7 @@ final class MoveDispatcher implements WorkQueue.Triage {
     private final Drains drains;
     private final Supplier<ClusterSnapshot> cluster;
     private final WorkQueue queue;
+    private final RepairSpaceRequests space;
     final ScanSchedule scans;
 
     /** The peers that have allocations, and the pins that lack a holder, as of the last census. */
@@ -74,6 +75,7 @@ final class MoveDispatcher implements WorkQueue.Triage {
         this.drains = drains;
         this.cluster = cluster;
         queue = new WorkQueue(parts, this);
+        space = new RepairSpaceRequests(parts);
         scans = new ScanSchedule(parts.executors::nanoTime);
     }
 
@@ -251,6 +253,7 @@ final class MoveDispatcher implements WorkQueue.Triage {
         if (usableHolders(pin) < PinNeed.min(pin)) {
             unplaceableNow += pins;
             example = pin.cid().toString();
+            space.unplaceable(pin, cluster.get(), moves.view());
         }
     }
 

@@ -13,38 +13,40 @@
  */
 package org.pinion.pintracker.common.retention;
 
+import java.time.Duration;
+import java.util.List;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.exec.Cancellable;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
+import org.pinion.spi.health.LastingProblem;
+import org.pinion.spi.health.Problem;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.RemovedPins;
-import org.slf4j.Logger;
 
 /**
- * Decides whether the copy of a CID that left the pin set is kept, by asking {@link UnpinRetention}. It bridges the time in which
- * that service is absent, so that a restart drops no content and an uninstalled bundle leaks none. Runs in the tracker's lane.
+ * Decides whether the copy of a CID that left the pin set is kept, by asking {@link UnpinRetention}. While that service is absent,
+ * all such copies stay, because only the trash knows when their retention ends. Runs in the tracker's lane.
  */
 public final class UnpinGate {
-    private final Logger log;
-    private final Lane lane;
+    /** A bundle that is being started or updated is no problem. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private final LastingProblem stopped;
     private final Part<UnpinRetention> retention;
     private final Part<PinState> state;
     private final Part<ClusterConfig> config;
     private final Runnable lookAgain;
-    private Cancellable absence = () -> {};
 
     /** Whether a copy was kept only because the service was absent. */
     private volatile boolean postponed;
 
     /** {@code lookAgain} makes the tracker decide again about all copies that are not in the pin set. */
-    public UnpinGate(Logger log, Lane lane, Parts parts, Runnable lookAgain) {
-        this.log = log;
-        this.lane = lane;
+    public UnpinGate(Executors executors, Lane lane, Parts parts, Runnable lookAgain) {
+        stopped = new LastingProblem("trash-stopped", PATIENCE, executors);
         this.lookAgain = lookAgain;
         retention = parts.of(UnpinRetention.class);
         state = parts.of(PinState.class);
@@ -65,35 +67,23 @@ public final class UnpinGate {
         }
         PinState pins = state.now();
         boolean expected = pins == null || (pins instanceof RemovedPins journal && journal.recordsRemovals());
-        if (expected) {
-            postponed = true;
-        }
+        postponed = expected;
         return expected;
     }
 
-    private void serviceChanged() {
-        absence.cancel();
-        if (retention.now() == null) {
-            absence = lane.schedule(UnpinRetention.MAX_ABSENCE, this::stopWaiting);
-        } else if (postponed) {
-            postponed = false;
-            lookAgain.run();
-        }
+    /** The problem of copies that wait for an absent trash. Any thread; never blocks. */
+    public List<Problem> problems() {
+        return stopped.look(
+                postponed && retention.now() == null
+                        ? "the trash is not running, so unpinned content keeps its space; start the feature"
+                                + " pinion-maintenance-trash, and to do without it, set maintenance.trash.retention to 0s before you remove it"
+                        : null);
     }
 
-    private void stopWaiting() {
-        try {
-            if (state.get() instanceof RemovedPins journal && journal.recordsRemovals()) {
-                journal.recordRemovals(false);
-                log.warn(
-                        "the trash has not been running for {} minutes; the content that it kept is unpinned now",
-                        UnpinRetention.MAX_ABSENCE.toMinutes());
-                postponed = false;
-                lookAgain.run();
-            }
-        } catch (ClusterException e) {
-            log.debug("the content of the absent trash is unpinned later: {}", e.getMessage());
-            serviceChanged();
+    private void serviceChanged() {
+        if (retention.now() != null && postponed) {
+            postponed = false;
+            lookAgain.run();
         }
     }
 }

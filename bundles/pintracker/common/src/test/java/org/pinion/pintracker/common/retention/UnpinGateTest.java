@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.itests.testkit.fakes.Stubs.stub;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -28,52 +29,30 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.RemovedPins;
-import org.slf4j.helpers.NOPLogger;
 
 class UnpinGateTest {
     private final ManualExecutors executors = new ManualExecutors();
     private final TestServices services = new TestServices();
     private final AtomicInteger reviews = new AtomicInteger();
     private final UnpinGate gate = new UnpinGate(
-            NOPLogger.NOP_LOGGER,
-            executors.lane("tracker", 16),
-            new Parts(services.context()),
-            reviews::incrementAndGet);
-    private boolean journaling = true;
+            executors, executors.lane("tracker", 16), new Parts(services.context()), reviews::incrementAndGet);
 
     private interface JournaledPins extends PinState, RemovedPins {}
 
     private void openPinSet() {
-        services.put(
-                PinState.class,
-                stub(
-                        JournaledPins.class,
-                        Map.of(
-                                "recordsRemovals",
-                                none -> journaling,
-                                "recordRemovals",
-                                on -> journaling = (Boolean) on[0])));
+        services.put(PinState.class, stub(JournaledPins.class, Map.of("recordsRemovals", none -> true)));
     }
 
     @Test
-    void aTrashThatReturnsInTimeDecidesAboutTheCopiesThatWaitedForIt() {
+    void aTrashThatReturnsDecidesAboutTheCopiesThatWaitedForIt() {
         openPinSet();
+        assertThat(gate.keeps(cid(1))).isTrue();
+
+        executors.advance(Duration.ofDays(400));
         assertThat(gate.keeps(cid(1))).isTrue();
 
         services.put(UnpinRetention.class, cid -> false);
         assertThat(reviews).hasValue(1);
-
-        executors.advance(UnpinRetention.MAX_ABSENCE);
-        assertThat(journaling).isTrue();
-    }
-
-    @Test
-    void theWaitForTheTrashBeginsAgainIfThePinSetIsClosedAtItsEnd() {
-        executors.advance(UnpinRetention.MAX_ABSENCE);
-        openPinSet();
-        assertThat(gate.keeps(cid(1))).isTrue();
-
-        executors.advance(UnpinRetention.MAX_ABSENCE);
         assertThat(gate.keeps(cid(1))).isFalse();
     }
 
