@@ -51,7 +51,8 @@ interface GatewayRecipes extends OnTutorialCluster {
                 }
             }
             first.ctl("buckets", "set", "--public-prefix", "media", "by-name").expectSuccess();
-            first.ctl("buckets", "set", "--public-prefix", "media/*", "by-pattern").expectSuccess();
+            first.ctl("buckets", "set", "--public-prefix", "media/*", "by-pattern")
+                    .expectSuccess();
             first.ctl("buckets", "set", "--allow-public", "by-acl").expectSuccess();
             owner.putBucketAcl(set -> set.bucket("by-acl").acl(BucketCannedACL.PUBLIC_READ));
             first.ctl("buckets", "set", "--public-prefix", "media/", "reclosed").expectSuccess();
@@ -93,7 +94,9 @@ interface GatewayRecipes extends OnTutorialCluster {
 
         for (String bucket : List.of("by-name", "by-pattern")) {
             assertThat(Rest.send("GET", port, "/" + bucket + "/media/a").body()).isEqualTo(bucket + "/media/a");
-            assertThat(Rest.send("GET", port, "/" + bucket + "/media-internal/a").status()).isEqualTo(403);
+            assertThat(Rest.send("GET", port, "/" + bucket + "/media-internal/a")
+                            .status())
+                    .isEqualTo(403);
         }
     }
 
@@ -109,9 +112,11 @@ interface GatewayRecipes extends OnTutorialCluster {
     default void aKeyForAFolderOpensNoNeighbour() throws IOException {
         TestPeer peer = cluster().a();
         try (S3Client limited = s3(peer, Files.readString(limitedKey(peer)))) {
-            assertThat(limited.getObjectAsBytes(get -> get.bucket("reclosed").key("media/a")).asUtf8String())
+            assertThat(limited.getObjectAsBytes(get -> get.bucket("reclosed").key("media/a"))
+                            .asUtf8String())
                     .isEqualTo("reclosed/media/a");
-            assertThatThrownBy(() -> limited.getObjectAsBytes(get -> get.bucket("reclosed").key("media-internal/a")))
+            assertThatThrownBy(() -> limited.getObjectAsBytes(
+                            get -> get.bucket("reclosed").key("media-internal/a")))
                     .hasMessageContaining("limited to media/*");
         }
     }
@@ -123,7 +128,8 @@ interface GatewayRecipes extends OnTutorialCluster {
                 {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::reclosed/*"}}
                 """;
         try (S3Client owner = s3(peer, newKey(peer))) {
-            assertThatThrownBy(() -> owner.putBucketPolicy(set -> set.bucket("reclosed").policy(everything)))
+            assertThatThrownBy(() ->
+                            owner.putBucketPolicy(set -> set.bucket("reclosed").policy(everything)))
                     .hasMessageContaining("buckets set --allow-public reclosed");
         }
     }
@@ -131,18 +137,25 @@ interface GatewayRecipes extends OnTutorialCluster {
     @Test
     default void aGatewayWithoutSettingsRelaysNothingAndGivesAVisitorOnlyLinks() throws Exception {
         TestPeer peer = cluster().a();
-        String cid = peer.ctlWithInput("for the gateway", "add", "-Q", "--wait", "-").expectSuccess().strip();
+        String cid = peer.ctlWithInput("for the gateway", "add", "-Q", "--wait", "-")
+                .expectSuccess()
+                .strip();
         JsonNode shipped = peer.configuration().at("/api/gateway");
         int port = peer.port("gateway");
-        peer.reconfigure(json -> json.withObject("/api").putObject("gateway").put("http_listen_multiaddress", TeamPeer.address(port)));
+        peer.reconfigure(json ->
+                json.withObject("/api").putObject("gateway").put("http_listen_multiaddress", TeamPeer.address(port)));
         try {
-            String link = URI.create(peer.ctl("share", cid).expectSuccess().strip()).getRawPath();
+            String link =
+                    URI.create(peer.ctl("share", cid).expectSuccess().strip()).getRawPath();
 
             assertThat(Rest.send("GET", port, link).body()).isEqualTo("for the gateway");
             assertThat(Rest.send("GET", port, "/ipfs/" + cid).status()).isEqualTo(401);
-            assertThat(Rest.send("GET", port, "/ipfs/" + cid, peer.token()).body()).isEqualTo("for the gateway");
+            assertThat(Rest.send("GET", port, "/ipfs/" + cid, peer.token()).body())
+                    .isEqualTo("for the gateway");
             // This CID contains its block, so only the scope can keep the gateway from serving it.
-            assertThat(Rest.send("GET", port, "/ipfs/bafkqablsmvwgc6i", peer.token()).status()).isEqualTo(404);
+            assertThat(Rest.send("GET", port, "/ipfs/bafkqablsmvwgc6i", peer.token())
+                            .status())
+                    .isEqualTo(404);
         } finally {
             peer.reconfigure(json -> json.withObject("/api").set("gateway", shipped));
         }

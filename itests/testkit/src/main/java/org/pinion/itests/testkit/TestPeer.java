@@ -154,8 +154,10 @@ public final class TestPeer implements AutoCloseable {
                 .put("listen_multiaddress", TeamPeer.address(freePort()))
                 .put("node_multiaddress", node);
         json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", TeamPeer.address(freePort()));
-        ObjectNode gateway = json.withObject("/api/gateway").put("http_listen_multiaddress", TeamPeer.address(freePort()));
-        // Unless the section is that of init, it also serves what a test has stored without a pin, as Kubo's gateway does.
+        ObjectNode gateway =
+                json.withObject("/api/gateway").put("http_listen_multiaddress", TeamPeer.address(freePort()));
+        // Unless the section is that of init, it also serves what a test has stored without a pin, as Kubo's gateway
+        // does.
         gateway.put("scope", gateway.path("scope").asText("all"));
     }
 
