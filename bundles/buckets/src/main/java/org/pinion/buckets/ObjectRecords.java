@@ -28,7 +28,6 @@ import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimRecords;
 import org.pinion.toolkit.claim.ClaimSelector;
-import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.table.Commit;
 
 /**
@@ -204,9 +203,9 @@ final class ObjectRecords implements ClaimRecords {
 
     /** Without its end, a record of the owner or of its version would count again, so those go first. */
     @Override
-    public void prune(Commit commit, String key, Instant now) {
+    public void prune(Commit commit, String key, Instant now, Instant oldestKept) {
         OwnerEndRow end = local.ends().get(key).orElse(null);
-        if (end == null || end.ended().plus(Claims.RETENTION).isAfter(now)) {
+        if (end == null || !end.ended().isBefore(oldestKept)) {
             return;
         }
         Optional<OwnerRow> owner = local.owners().get(key);

@@ -58,7 +58,8 @@ record ObjectRemains(BucketReader reader, ObjectVersion object, Instant ended) {
 
     private List<Cid> releasedParts(String space, Instant now) {
         List<Cid> parts = endedIn(space).map(ObjectVersion::cid).take(MAX_ROWS);
-        boolean mayHaveEnds = object.object().modified().plus(Claims.RETENTION).isAfter(now);
+        boolean mayHaveEnds =
+                object.object().modified().plus(Claims.MIN_RETENTION).isAfter(now);
         return (parts.isEmpty() && mayHaveEnds ? partsOfEarlierRelease() : parts)
                 .stream().distinct().filter(part -> !part.equals(object.cid())).toList();
     }

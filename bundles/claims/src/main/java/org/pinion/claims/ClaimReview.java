@@ -32,7 +32,6 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordQuorum;
 import org.pinion.toolkit.claim.ClaimRecords;
-import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.job.Schedule;
@@ -60,6 +59,7 @@ final class ClaimReview {
     private final Commits commits;
     private final Part<PinOwners> pins;
     private final Part<RecordQuorum> quorum;
+    private final EndHorizon horizon;
     private final EndIndex index;
     private final ClaimExpiry expiry;
     private final Erasures erasures;
@@ -77,6 +77,7 @@ final class ClaimReview {
         pins = parts.of(PinOwners.class);
         quorum = parts.of(RecordQuorum.class);
 
+        horizon = ledger.horizon();
         index = new EndIndex(parts, ledger.name(), ledger.records());
         expiry = new ClaimExpiry(ledger);
         erasures = new Erasures(parts, ledger.name());
@@ -108,6 +109,7 @@ final class ClaimReview {
     }
 
     Next step(JobRun run, boolean hasRecords) {
+        horizon.update();
         boolean hasMore = follower.advance(run::partlyFailed);
         try {
             hasMore |= retireOldEntries();
@@ -131,7 +133,7 @@ final class ClaimReview {
     /** Turns the entries that have reached the retention into tasks, and returns whether there are more. */
     private boolean retireOldEntries() {
         // The agreed time is never later than this peer's, so most steps are decided without it.
-        if (oldEntries(clock.instant()).take(1).isEmpty() || commits.isBehind()) {
+        if (oldEntries(clock.instant()).take(1).isEmpty() || !horizon.allowsPruning() || commits.isBehind()) {
             return false;
         }
         List<EndIndex.Entry> old =
@@ -149,7 +151,7 @@ final class ClaimReview {
     }
 
     private Cursor<EndIndex.Entry> oldEntries(Instant now) {
-        return index.latest(null, 0, now.minus(Claims.RETENTION).toEpochMilli() - 1);
+        return index.latest(null, 0, horizon.oldestKept(now).toEpochMilli() - 1);
     }
 
     /** Does the tasks that are due, and returns whether there are more. */
@@ -183,22 +185,22 @@ final class ClaimReview {
     /** The keys share a barrier and their commits. Without its end, a pin that still lists a claim would stay for ever. */
     private void prune(Collection<String> keys) {
         ClaimRecords records = ledger.records();
-        Instant now = keys.stream().anyMatch(key -> ClaimTasks.isPrunable(records.read(key), clock.instant()))
+        Instant now = keys.stream().anyMatch(key -> tasks.isPrunable(records.read(key), clock.instant()))
                 ? pins.get().agreedTime().orElse(null)
                 : null;
         if (now == null) {
             return;
         }
         Waits.await(quorum.call(RecordQuorum::catchUp), BARRIER_TIMEOUT, "catching up with a majority");
-        if (commits.isBehind()) {
+        if (commits.isBehind() || !horizon.allowsPruning()) {
             return;
         }
         CommitBatch batch = new CommitBatch(ledger.parts(), RecordCommit.Durability.MAJORITY);
         for (String key : keys) {
             ClaimRecords.Group group = records.read(key);
-            if (ClaimTasks.isPrunable(group, now)
+            if (tasks.isPrunable(group, now)
                     && ClaimTasks.pinsOf(group).stream().allMatch(pins.get()::review)) {
-                batch.add(commit -> records.prune(commit, key, now));
+                batch.add(commit -> records.prune(commit, key, now, horizon.oldestKept(now)));
             }
         }
         batch.flush();

@@ -39,7 +39,6 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimRecords;
-import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.job.Schedule;
 
 /**
@@ -66,6 +65,7 @@ final class ClaimTasks {
     private final EndIndex index;
     private final ClaimExpiry expiry;
     private final Schedule schedule;
+    private final EndHorizon horizon;
     private final InstantSource clock;
     private final Part<Datastore> store;
     private final Part<PinOwners> pins;
@@ -78,6 +78,7 @@ final class ClaimTasks {
         records = ledger.records();
         this.index = index;
         this.expiry = expiry;
+        horizon = ledger.horizon();
         Parts parts = ledger.parts();
         schedule = new Schedule(parts, TASKS.with(ledger.name()));
         clock = ledger.executors().clock();
@@ -128,13 +129,12 @@ final class ClaimTasks {
     }
 
     /** Whether the claims of a key have rows to prune at a time. */
-    static boolean isPrunable(ClaimRecords.Group group, Instant now) {
+    boolean isPrunable(ClaimRecords.Group group, Instant now) {
         Instant due = group.pruneAt();
-        return (due != null && !due.isAfter(now)) || group.claims().stream().anyMatch(claim -> isOld(claim, now));
-    }
-
-    private static boolean isOld(Claim claim, Instant now) {
-        return !claim.isLive() && claim.endedAt().plus(Claims.RETENTION).isBefore(now);
+        Instant oldestKept = horizon.oldestKept(now);
+        return (due != null && !due.isAfter(now))
+                || group.claims().stream()
+                        .anyMatch(claim -> !claim.isLive() && claim.endedAt().isBefore(oldestKept));
     }
 
     /** Indexes the claims of a key and reviews their pins, which it returns. A key that cannot be read must not hold up the others. */

@@ -26,6 +26,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.ClaimHistory;
+import org.pinion.toolkit.internal.TrashReach;
 
 /** Gives each {@link ClaimKind} its part of the ledger, and registers the services that span all kinds. */
 @Component(
@@ -46,7 +47,8 @@ public final class ClaimsComponent {
         this.context = context;
         this.executors = executors;
         parts = new Parts(context);
-        ledger = new Ledger(parts);
+        ledger = new Ledger(parts, executors);
+        parts.provide(TrashReach.class, ledger);
         registered = parts.all(ClaimKind.class, this::kindsChanged);
         kindsChanged();
         parts.provide(Claims.class, ledger);
@@ -58,7 +60,7 @@ public final class ClaimsComponent {
         // The first changes are reported while the list is still being opened.
         List<ClaimKind> kinds = registered;
         if (kinds != null) {
-            ledger.follow(kinds, kind -> new KindLedger(kind, new Parts(context), executors));
+            ledger.follow(kinds, kind -> new KindLedger(ledger, kind, new Parts(context), executors));
         }
     }
 

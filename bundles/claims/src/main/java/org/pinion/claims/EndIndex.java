@@ -40,7 +40,7 @@ import org.pinion.toolkit.claim.ClaimSelector;
 
 /**
  * This peer's index of the ended claims of one kind. An entry is only a hint: {@link #claims} checks it against the records, so it can stay until it
- * is older than {@link Claims#RETENTION}. Any thread; blocks on the disk. Its cursors hold no snapshot.
+ * is behind the {@link EndHorizon}. Any thread; blocks on the disk. Its cursors hold no snapshot.
  *
  * @spec bundles/claims/README.md "Local rows"
  */

@@ -58,13 +58,15 @@ final class KindLedger implements OwnerSource {
 
     private final ClaimKind kind;
     private final ClaimRecords records;
+    private final Ledger ledger;
     private final Parts parts;
     private final Executors executors;
     private final List<TableRows<String>> tables = new ArrayList<>();
     private final Dormant<ClaimReview> review;
     private final Job job;
 
-    KindLedger(ClaimKind kind, Parts parts, Executors executors) {
+    KindLedger(Ledger ledger, ClaimKind kind, Parts parts, Executors executors) {
+        this.ledger = ledger;
         this.kind = kind;
         this.parts = parts;
         this.executors = executors;
@@ -138,6 +140,10 @@ final class KindLedger implements OwnerSource {
 
     Parts parts() {
         return parts;
+    }
+
+    EndHorizon horizon() {
+        return ledger.horizon();
     }
 
     Executors executors() {

@@ -13,6 +13,7 @@
  */
 package org.pinion.claims;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.PinOwners;
@@ -35,15 +38,36 @@ import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.ClaimSelector;
 import org.pinion.toolkit.claim.Claims;
+import org.pinion.toolkit.internal.TrashReach;
+import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.table.Commit;
 
 /** The claims of all kinds that are registered on this peer. Thread-safe. */
-final class Ledger implements Claims, UsageSource {
+final class Ledger implements Claims, UsageSource, TrashReach {
     private final Parts parts;
     private final Map<String, KindLedger> kinds = new ConcurrentSkipListMap<>();
 
-    Ledger(Parts parts) {
+    private final Dormant<EndHorizon> horizon;
+
+    Ledger(Parts parts, Executors executors) {
         this.parts = parts;
+        horizon = new Dormant<>(() -> new EndHorizon(parts, executors));
+    }
+
+    EndHorizon horizon() {
+        // Waits outside the lock under which the horizon is built.
+        var unused = parts.of(Datastore.class).get();
+        return horizon.get();
+    }
+
+    @Override
+    public Duration reach(Duration atLeast) {
+        return horizon().reach(atLeast);
+    }
+
+    @Override
+    public Duration span(Duration uptime) {
+        return horizon().span(uptime);
     }
 
     /** Opens and closes kinds until it has those of a list. Of two with one name, the older counts. */

@@ -39,7 +39,6 @@ import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimRecords;
 import org.pinion.toolkit.claim.ClaimSelector;
-import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.table.Commit;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
@@ -248,12 +247,11 @@ final class StoredClaims implements ClaimRecords {
     }
 
     @Override
-    public void prune(Commit commit, String key, Instant now) {
+    public void prune(Commit commit, String key, Instant now, Instant oldestKept) {
         if (ends.contains(key) && live.contains(key)) {
             commit.delete(live, key);
         } else if (read(key).claims().stream()
-                .anyMatch(claim -> !claim.isLive()
-                        && claim.endedAt().plus(Claims.RETENTION).isBefore(now))) {
+                .anyMatch(claim -> !claim.isLive() && claim.endedAt().isBefore(oldestKept))) {
             commit.delete(ends, key);
         }
     }

@@ -121,7 +121,7 @@ record PluginClaims(PluginStore store) implements ClaimRecords {
     }
 
     @Override
-    public void prune(Commit commit, String name, Instant now) {
+    public void prune(Commit commit, String name, Instant now, Instant oldestKept) {
         prunable(store.history(name)).forEach(one -> commit.delete(store.rows(), one.key()));
     }
 }

@@ -128,12 +128,13 @@ class BucketSweepTest {
         cluster.settle();
         cluster.peers.forEach(peer -> buckets.restart(peer.index));
 
-        buckets.setClocksAhead(Duration.ofDays(29));
+        cluster.settle();
+        buckets.cluster.skip(Duration.ofDays(29));
         cluster.run(Duration.ofMinutes(10));
         assertThat(buckets.tables(2).ends().keys("").take(10))
                 .as("one end of the object, and two of the part")
                 .hasSize(3);
-        buckets.setClocksAhead(Duration.ofDays(31));
+        buckets.cluster.skip(Duration.ofDays(2));
         cluster.run(Duration.ofMinutes(10));
 
         assertThat(buckets.tables(2).ends().isEmpty()).isTrue();
@@ -180,7 +181,8 @@ class BucketSweepTest {
                     Datastore.Durability.SYNC);
         }
         cluster.peers.forEach(peer -> buckets.restart(peer.index));
-        buckets.setClocksAhead(Duration.ofDays(31));
+        cluster.settle();
+        cluster.skip(Duration.ofDays(31));
         cluster.run(Duration.ofMinutes(10));
         assertThat(buckets.tables(0).ends().isEmpty()).isTrue();
 
@@ -200,7 +202,7 @@ class BucketSweepTest {
                         .put(Space.META, BucketCluster.ascii("buckets/due/0000000000000001OTHER:x"), new byte[1]),
                 Datastore.Durability.SYNC));
 
-        buckets.setClocksAhead(Duration.ofDays(31));
+        buckets.cluster.skip(Duration.ofDays(31));
         cluster.run(Duration.ofMinutes(10));
 
         assertThat(buckets.tables(0).ends().isEmpty()).isTrue();
@@ -214,7 +216,7 @@ class BucketSweepTest {
         cluster.settle();
         AtomicBoolean isBehind = new AtomicBoolean(true);
         cluster.peers.forEach(peer -> peer.override(RecordCommits.class, "isBehind", none -> isBehind.get()));
-        buckets.setClocksAhead(Duration.ofDays(31));
+        buckets.cluster.skip(Duration.ofDays(31));
 
         cluster.run(Duration.ofMinutes(10));
         assertThat(buckets.tables(0).ends().isEmpty()).isFalse();

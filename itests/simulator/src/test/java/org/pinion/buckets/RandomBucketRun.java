@@ -181,7 +181,7 @@ final class RandomBucketRun {
         checkReads();
         assertEventually(() -> faults.staying().forEach(member -> checkRecords(member, endsOrphans)));
         log("the clocks pass the retention of the ends");
-        buckets.setClocksAhead(Duration.ofDays(31));
+        buckets.cluster.skip(Duration.ofDays(31));
         assertEventually(() -> faults.staying().forEach(member -> checkNothingRemains(member, endsOrphans)));
         checkReads();
     }

@@ -130,12 +130,12 @@ class LedgerTest extends NotesFixture {
         operator().lines("TrashEmpty", "pin=a");
         operator().lines("TrashEmpty");
 
-        cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(29));
+        cluster.skip(Duration.ofDays(29));
         cluster.run(Duration.ofMinutes(5));
         assertThat(records("claim-ends")).hasSize(3);
         assertThat(records("claim-erasures")).isNotEmpty();
 
-        cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(31));
+        cluster.skip(Duration.ofDays(2));
         cluster.run(Duration.ofMinutes(6));
         assertThat(records("claim-ends")).isEmpty();
         assertThat(records("claim-erasures")).isEmpty();

@@ -61,11 +61,12 @@ public interface ClaimRecords {
 
     /**
      * Adds the deletion of the rows of a key that are no longer needed to a commit, in at most 200 writes. The ledger calls it when all pins of the
-     * key agree with their owners, and either {@link Group#pruneAt} has passed or an end is older than {@link Claims#RETENTION}.
+     * key agree with their owners, and either {@link Group#pruneAt} has passed or an end is before {@code oldestKept}.
      *
      * @param now the time on which the members agree
+     * @param oldestKept ends from this time on have to stay, because the trash may still have their content
      */
-    void prune(Commit commit, String key, Instant now);
+    void prune(Commit commit, String key, Instant now, Instant oldestKept);
 
     /**
      * A table.

@@ -21,7 +21,6 @@ import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerId;
-import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.table.Commit;
 
@@ -32,8 +31,8 @@ import org.pinion.toolkit.table.Commit;
  */
 @ProviderType
 public interface Claims {
-    /** How long the end of a claim is kept. Its content is kept only for the retention of the trash. */
-    Duration RETENTION = Duration.ofDays(30);
+    /** The end of a claim is kept for the retention of the trash, and for this long at least. */
+    Duration MIN_RETENTION = Duration.ofDays(30);
 
     /**
      * Adds the beginning of a claim to a commit, for a kind without {@link ClaimKind#records}. The caller commits, and then calls {@link

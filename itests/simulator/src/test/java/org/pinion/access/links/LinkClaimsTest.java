@@ -114,7 +114,7 @@ class LinkClaimsTest {
         Link link = links.share(ADA, "nightly/11", "expire-in=90d");
         links.nightly(ADA, 2, 1);
 
-        links.cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(40));
+        links.cluster.skip(Duration.ofDays(40));
         links.cluster.run(Duration.ofMinutes(10));
 
         assertThat(links.open(link)).containsExactly("11 11");

@@ -275,7 +275,7 @@ class ConvergenceTest extends RequestsFixture {
         cluster.settle();
         assertThat(a.machine().get(ClusterRecords.class).tables()).contains("request-ends");
 
-        cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(31));
+        cluster.skip(Duration.ofDays(31));
         cluster.run(Duration.ofMinutes(125));
         assertThat(a.machine().get(ClusterRecords.class).tables()).doesNotContain("request-ends");
         assertThat(a.machine().process().all(ManagedJob.class))

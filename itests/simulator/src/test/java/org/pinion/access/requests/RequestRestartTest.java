@@ -123,7 +123,7 @@ class RequestRestartTest extends RequestsFixture {
         cluster.run(REVIEWED);
         assertThat(a.machine().get(ClusterRecords.class).tables()).contains("request-ends");
 
-        cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(31));
+        cluster.skip(Duration.ofDays(31));
         cluster.run(REVIEWED);
         a.stopBundle();
         a.startBundle();

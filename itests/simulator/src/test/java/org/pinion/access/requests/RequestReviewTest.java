@@ -35,7 +35,7 @@ class RequestReviewTest extends RequestRecordsFixture {
 
     /** No timer runs meanwhile, as on a peer that is switched off. */
     private void skip(Duration time) {
-        executors.setClock(time);
+        executors.advance(time);
         runAfter(Duration.ofMinutes(20));
     }
 

@@ -160,7 +160,7 @@ class OwnRestoreTest extends OwnersFixture {
         assertThatThrownBy(() -> restoreFirst("pin=" + X, "force=true")).hasMessageContaining("the trash has no pin");
         pinAndUnpin(pin(Y));
         assertThat(listing(ALICE)).contains(Y.toString());
-        cluster.peers.forEach(peer -> peer.clockOffset = Duration.ofDays(31));
+        cluster.skip(Duration.ofDays(31));
         assertThat(listing(ALICE)).contains("No pins found");
         cluster.settle();
 

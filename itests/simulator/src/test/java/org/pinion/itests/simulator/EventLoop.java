@@ -51,6 +51,9 @@ final class EventLoop implements ThreadClock, AutoCloseable {
 
     final Random random;
 
+    /** The time that {@link SimulatedCluster#skip} has added to the peers' uptime. */
+    long skippedNanos;
+
     private final PriorityQueue<Scheduled> events = new PriorityQueue<>();
     private final Deque<Turn> idle = new ArrayDeque<>();
     private final Set<Wait> waits = new LinkedHashSet<>();

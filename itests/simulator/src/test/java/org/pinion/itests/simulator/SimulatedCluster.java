@@ -270,6 +270,13 @@ public final class SimulatedCluster implements AutoCloseable {
         return now().plus(duration).truncatedTo(ChronoUnit.SECONDS);
     }
 
+    /** Advances the clocks and the uptime of all peers at once, and then lets them hear each other again. */
+    public void skip(Duration time) {
+        loop.skippedNanos += time.toNanos();
+        peers.forEach(peer -> peer.clockOffset = peer.clockOffset.plus(time));
+        run(PING.multipliedBy(3));
+    }
+
     public void run(Duration time) {
         loop.await(new CompletableFuture<>(), time);
     }

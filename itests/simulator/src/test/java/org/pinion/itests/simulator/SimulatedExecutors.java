@@ -57,7 +57,7 @@ final class SimulatedExecutors implements Executors {
 
     @Override
     public long nanoTime() {
-        return loop.nanos();
+        return loop.nanos() + loop.skippedNanos;
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.TrashReach;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.table.ChangeLogs;
@@ -51,7 +52,7 @@ final class LinkReview {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** The pin of an expired link is in the trash, where an erasure of its source finds it by this row. */
-    private static final Duration SOURCE_RETENTION = Duration.ofDays(1);
+    private static final Duration MIN_SOURCE_RETENTION = Duration.ofDays(1);
 
     private final Credentials<LinkRow> links;
     private final TableRows<LinkSource> sources;
@@ -61,6 +62,7 @@ final class LinkReview {
     private final Commits commits;
     private final Part<PinOwners> pins;
     private final Part<Members> members;
+    private final Part<TrashReach> trash;
     private final ChangeLogs logs;
 
     /** What the last review has seen; null if it has left something to do. */
@@ -89,6 +91,7 @@ final class LinkReview {
         commits = new Commits(parts);
         pins = parts.of(PinOwners.class);
         members = parts.of(Members.class);
+        trash = parts.of(TrashReach.class);
         logs = new ChangeLogs(parts, PLACE);
     }
 
@@ -134,9 +137,10 @@ final class LinkReview {
 
     private void deleteExpiredSources(JobRun run, Instant now) {
         nextDeletion = Instant.MAX;
+        Duration retention = trash.get().reach(MIN_SOURCE_RETENTION);
         for (LinkSource source :
                 sources.scan("").filter(row -> isMine(run, row.link())).take(Integer.MAX_VALUE)) {
-            Instant due = source.expires().plus(SOURCE_RETENTION);
+            Instant due = source.expires().plus(retention);
             if (due.isBefore(now)) {
                 sources.delete(source.key());
             } else if (due.isBefore(nextDeletion)) {

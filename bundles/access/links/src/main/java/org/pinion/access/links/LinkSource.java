@@ -85,7 +85,7 @@ record LinkSource(
         return new LinkSource(link, user, expires, kept, root, other, bytes, false, false);
     }
 
-    /** The ledger forgets the end of a claim after 30 days, while a link may last a year. */
+    /** A link may last longer than the ledger keeps the end of a claim. */
     LinkSource asReleased() {
         return new LinkSource(link, user, expires, kept, root, origin, bytes, true, false);
     }

@@ -29,7 +29,6 @@ import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimRecords;
 import org.pinion.toolkit.claim.ClaimSelector;
-import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.table.Commit;
 import org.pinion.toolkit.table.TableRows;
 
@@ -211,7 +210,7 @@ final class RequestClaims implements ClaimRecords {
     }
 
     @Override
-    public void prune(Commit commit, String key, Instant now) {
+    public void prune(Commit commit, String key, Instant now, Instant oldestKept) {
         if (key.endsWith("/")) {
             return;
         }
@@ -225,7 +224,7 @@ final class RequestClaims implements ClaimRecords {
         }
         stored.ifPresent(leftover -> commit.delete(records.requests(), leftover.key()));
         records.end(cid, version)
-                .filter(end -> ended(end).endedAt().plus(Claims.RETENTION).isBefore(now))
+                .filter(end -> ended(end).endedAt().isBefore(oldestKept))
                 .ifPresent(end -> records.forget(commit, end));
     }
 }

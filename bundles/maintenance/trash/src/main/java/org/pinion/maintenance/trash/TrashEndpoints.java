@@ -58,7 +58,6 @@ import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
 import org.pinion.toolkit.claim.Claim;
-import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.RetainedContent;
 import org.pinion.toolkit.internal.SelfService;
 import org.pinion.toolkit.internal.TrashProtocol.Released;
@@ -356,10 +355,10 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST, "as-of = " + time + " is in the future; it is " + clock.instant() + " now");
         }
-        if (millis < clock.millis() - Claims.RETENTION.toMillis()) {
+        if (millis < clock.millis() - scope.historyLength().toMillis()) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
-                    "as-of = " + time + " is more than " + Claims.RETENTION.toDays()
+                    "as-of = " + time + " is more than " + scope.historyLength().toDays()
                             + " days ago, and the history is no longer; restore a backup instead");
         }
         if (millis < scope.retainedSinceMillis() && !call.flag("force")) {

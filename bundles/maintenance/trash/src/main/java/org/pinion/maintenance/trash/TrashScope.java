@@ -13,6 +13,8 @@
  */
 package org.pinion.maintenance.trash;
 
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,11 +39,13 @@ import org.pinion.toolkit.claim.ClaimSelector;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.ClaimHistory;
 import org.pinion.toolkit.internal.SelfService;
+import org.pinion.toolkit.internal.TrashReach;
 
 /**
  * What one command may see of the trash, and has asked for. For one thread at a time.
  *
  * @param history null if the ledger is not running
+ * @param reach null if the ledger is not running
  * @param coversAll whether the caller is not limited to their own claims
  * @param pins selects removed pins; null if the command is only about claims
  * @param claims selects ended claims, however long ago they ended
@@ -51,6 +55,7 @@ record TrashScope(
         Caller caller,
         ClusterTrash cluster,
         @Nullable ClaimHistory history,
+        @Nullable TrashReach reach,
         boolean coversAll,
         @Nullable TrashFilter pins,
         ClaimHistory.Selection claims,
@@ -94,6 +99,7 @@ record TrashScope(
                 caller,
                 peers,
                 history,
+                parts.of(TrashReach.class).now(),
                 coversAll,
                 wantsPins
                         ? new TrashFilter(given.sinceMillis(), given.untilMillis(), given.name(), false, hidden)
@@ -183,12 +189,21 @@ record TrashScope(
 
     /** Claims that ended before this time have lost their content, unless somebody else keeps it. */
     long retainedSinceMillis() {
-        long retention = retentionMillis();
-        return retention == 0 ? Long.MAX_VALUE : nowMillis - retention;
+        Duration retention = cluster.longestRetention();
+        return retention.isZero() ? Long.MAX_VALUE : nowMillis - span(retention).toMillis();
+    }
+
+    private Duration span(Duration uptime) {
+        return reach == null ? uptime : reach.span(uptime);
     }
 
     long retentionMillis() {
-        return Math.min(cluster.longestRetention().toMillis(), Claims.RETENTION.toMillis());
+        return cluster.longestRetention().toMillis();
+    }
+
+    /** How far back the ledger has the ends of claims. */
+    Duration historyLength() {
+        return span(Collections.max(List.of(cluster.longestRetention(), Claims.MIN_RETENTION)));
     }
 
     /** Whether the caller may undo the end of a claim. */

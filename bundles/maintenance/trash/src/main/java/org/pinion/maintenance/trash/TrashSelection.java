@@ -34,7 +34,6 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
-import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.ClaimHistory;
 import org.pinion.toolkit.text.ReportTexts;
 
@@ -284,7 +283,7 @@ record TrashSelection(TrashScope scope, PinState state, Function<String, Cid> pa
                     ErrorCode.NOT_FOUND,
                     "\"" + argument
                             + "\" is no bucket, key, prefix or name with versions that has had content in the last "
-                            + Claims.RETENTION.toDays() + " days" + scope.doubts()
+                            + scope.historyLength().toDays() + " days" + scope.doubts()
                             + "; \"trash ls\" lists what was deleted");
         }
         requireOnePlace(argument, all);

@@ -37,7 +37,7 @@ public final class HistoryPruning {
     static final Duration RETENTION = Duration.ofDays(7);
 
     /** The most released versions that a name remembers for the trash. */
-    private static final int MAX_RECENT = 200;
+    private static final int MAX_RECENT = 1_000;
 
     /** In a larger table, the histories have their usual length, which leaves room for new versions. */
     private static final int MAX_ROWS_FOR_RECENT = NameStore.MAX_ROWS / 4;
@@ -130,8 +130,7 @@ public final class HistoryPruning {
         int room = Math.min(length, roomAboveSpared(history));
         int count = 0;
         for (NameVersion version : history.allVersions()) {
-            boolean isForgotten =
-                    history.versions().contains(version) ? allEndedLongAgo : wasRemovedBefore(history, old);
+            boolean isForgotten = history.counts(version) ? allEndedLongAgo : wasRemovedBefore(history, old);
             if (isForgotten || (!history.keptVersions().contains(version) && ++count > room)) {
                 obsolete.add(0, version);
             }

@@ -13,6 +13,7 @@
  */
 package org.pinion.names.common.owners;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +151,7 @@ public final class VersionClaims implements ClaimRecords {
         NameStore store = kind.store();
         VersionHistory history = store.read(key);
         Instant now = kind.now();
-        Instant oldest = now.minus(Claims.RETENTION);
+        Instant oldest = now.minus(kind.reach(Claims.MIN_RETENTION));
         return new Group(
                 claims(store, history)
                         .filter(claim -> claim.isLive() || claim.endedAt().isAfter(oldest))
@@ -164,8 +165,9 @@ public final class VersionClaims implements ClaimRecords {
         if (!history.unsettled().isEmpty()) {
             return null;
         }
-        return HistoryPruning.changes(store, history, now, kind.reach()).isEmpty()
-                ? HistoryPruning.nextDue(store, history, now, kind.reach()).orElse(null)
+        Duration reach = kind.reach(Duration.ZERO);
+        return HistoryPruning.changes(store, history, now, reach).isEmpty()
+                ? HistoryPruning.nextDue(store, history, now, reach).orElse(null)
                 : Instant.EPOCH;
     }
 
@@ -254,11 +256,12 @@ public final class VersionClaims implements ClaimRecords {
     }
 
     @Override
-    public void prune(Commit commit, String key, Instant now) {
+    public void prune(Commit commit, String key, Instant now, Instant oldestKept) {
         NameStore store = kind.store();
         VersionHistory history = store.read(key);
         if (history.unsettled().isEmpty()) {
-            HistoryPruning.changes(store, history, now, kind.reach()).addTo(commit, MAX_PRUNED);
+            HistoryPruning.changes(store, history, now, kind.reach(Duration.ZERO))
+                    .addTo(commit, MAX_PRUNED);
         }
     }
 }

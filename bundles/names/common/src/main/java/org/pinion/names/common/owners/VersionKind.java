@@ -27,9 +27,8 @@ import org.pinion.toolkit.claim.BackupRules;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.ClaimRecords;
-import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.claim.UndoRules;
-import org.pinion.toolkit.internal.TrashRetention;
+import org.pinion.toolkit.internal.TrashReach;
 import org.pinion.toolkit.table.TableRows;
 
 /** The versions of one sort of names as a kind of claim. A bundle adds how its names are found and changed. Any thread. */
@@ -78,14 +77,10 @@ public abstract class VersionKind implements ClaimKind {
         return executors.clock().instant();
     }
 
-    /** How long released versions have to stay in a history. */
-    final Duration reach() {
-        TrashRetention trash = parts.of(TrashRetention.class).now();
-        return trash == null
-                ? HistoryPruning.RETENTION
-                : trash.knownRetention()
-                        .filter(retention -> retention.compareTo(Claims.RETENTION) < 0)
-                        .orElse(Claims.RETENTION);
+    /** As {@link TrashReach#reach}. Without the ledger nothing is pruned or restored, so the minimum does no harm. */
+    final Duration reach(Duration atLeast) {
+        TrashReach trash = parts.of(TrashReach.class).now();
+        return trash == null ? atLeast : trash.reach(atLeast);
     }
 
     /** The store, which may first have to be loaded. */

@@ -196,6 +196,11 @@ public final class VersionHistory {
         return versions;
     }
 
+    /** Whether one of {@link #allVersions} is among the {@link #versions}. */
+    public boolean counts(NameVersion version) {
+        return detailsById.containsKey(version.id());
+    }
+
     /** Also the versions that no longer count, newest first. */
     public List<NameVersion> allVersions() {
         return allVersions;

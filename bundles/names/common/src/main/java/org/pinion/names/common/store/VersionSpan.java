@@ -34,15 +34,14 @@ public record VersionSpan(
     /** The spans of all versions of a name, also of those before its removal, newest first. */
     public static List<VersionSpan> of(VersionHistory history) {
         List<NameVersion> all = history.allVersions();
-        List<NameVersion> uncounted = all.stream()
-                .filter(version -> !history.versions().contains(version))
-                .toList();
+        List<NameVersion> uncounted =
+                all.stream().filter(version -> !history.counts(version)).toList();
         Map<String, Instant> displacedBefore = new VersionReplay(uncounted, history.ends()).displacedAt();
         Instant[] switches = switchTimes(all);
         List<VersionSpan> spans = new ArrayList<>();
         for (int i = 0; i < switches.length; i++) {
             NameVersion version = all.get(i);
-            VersionDetails details = uncounted.contains(version) ? version.details() : history.details(version);
+            VersionDetails details = history.counts(version) ? history.details(version) : version.details();
             Instant restored = version.notes().restored();
             spans.add(new VersionSpan(
                     version,
