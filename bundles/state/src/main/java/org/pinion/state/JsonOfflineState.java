@@ -77,6 +77,11 @@ public final class JsonOfflineState implements OfflineState {
     }
 
     @Override
+    public boolean isHalfImported(Datastore store) {
+        return StoredPins.IMPORTING.exists(store);
+    }
+
+    @Override
     public long importFrom(Datastore store, InputStream in) throws IOException {
         return importFrom(store, in, () -> {});
     }

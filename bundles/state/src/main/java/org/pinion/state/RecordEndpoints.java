@@ -14,7 +14,6 @@
 package org.pinion.state;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
@@ -49,13 +48,12 @@ import org.pinion.spi.records.SavedRecord;
 import org.pinion.toolkit.internal.RestoreCheck;
 import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.internal.SecretRecovery;
+import org.pinion.toolkit.internal.UnsealedSecrets;
 
 /** Lets administrators read, export and import the cluster records of any consensus. */
 @Component(name = "org.pinion.state.records.endpoints", service = EndpointProvider.class)
 public final class RecordEndpoints implements EndpointProvider {
     private static final String TAG = "records";
-    private static final String WEBHOOKS = "webhooks";
-    private static final String UNSEALED = "would reveal the secret of a webhook that is not sealed";
     private static final int PREVIEW_CHARS = 80;
     private static final String UNSUPPORTED =
             "the consensus component is not running or has no cluster records; crdt and raft provide them";
@@ -113,15 +111,15 @@ public final class RecordEndpoints implements EndpointProvider {
                                 .column("SIZE", "bytes:size")
                                 .column("VALUE", "preview"))
                         .completedBy((self, builder) -> builder.sensitiveIf(
-                                        UNSEALED,
-                                        request ->
-                                                request.variable("table").equals(WEBHOOKS) && self.hasUnsealedWebhook())
+                                        UnsealedSecrets.REASON,
+                                        request -> request.variable("table").equals(UnsealedSecrets.TABLE)
+                                                && UnsealedSecrets.existIn(self.records()))
                                 .json(self::list)),
                 Endpoint.get("RecordsExport", "/records/export", "Exports all cluster records")
                         .tag(TAG)
                         .response(exported)
                         .completedBy((self, builder) -> builder.sensitiveIf(
-                                        UNSEALED, request -> self.hasUnsealedWebhook())
+                                        UnsealedSecrets.REASON, request -> UnsealedSecrets.existIn(self.records()))
                                 .json(call -> SavedRecord.all(self.records()).map(RecordEndpoints::export))),
                 Endpoint.post("RecordsImport", "/records/import", "Adds and updates exported cluster records")
                         .tag(TAG)
@@ -141,15 +139,6 @@ public final class RecordEndpoints implements EndpointProvider {
             throw new ClusterException(ErrorCode.NOT_SUPPORTED, UNSUPPORTED);
         }
         return present;
-    }
-
-    /** All other secrets in the records are sealed or hashed. */
-    private boolean hasUnsealedWebhook() {
-        return !records()
-                .scan(WEBHOOKS, "")
-                .filter(record -> new String(record.value(), StandardCharsets.UTF_8).contains("whsec_"))
-                .take(1)
-                .isEmpty();
     }
 
     private RecordsStatus status() {
@@ -215,7 +204,6 @@ public final class RecordEndpoints implements EndpointProvider {
                 : recovery.get().plan(saved, secrets);
     }
 
-    /** The records of all tables, one table after another. */
     private static ExportedRecord export(SavedRecord saved) {
         ClusterRecord record = saved.record();
         return new ExportedRecord(

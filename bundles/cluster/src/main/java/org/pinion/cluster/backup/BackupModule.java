@@ -18,6 +18,7 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.pinning.PinningModule;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.toolkit.internal.BackupSeries;
 
 /** Assembles this package: periodic backups of the pin set, and the {@link PinsetImport} service that restores one. */
 public final class BackupModule {
@@ -25,7 +26,7 @@ public final class BackupModule {
     private final PinsetBackupJob backups;
 
     public BackupModule(LocalPeer peer, PinningModule pinning) {
-        importer = new PinsetImporter(peer, pinning);
+        importer = new PinsetImporter(peer, pinning, new BackupWriter(peer, BackupSeries.Kind.REPLACED)::save);
         backups = new PinsetBackupJob(peer);
     }
 

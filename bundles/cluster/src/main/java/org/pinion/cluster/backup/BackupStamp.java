@@ -32,6 +32,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.PinChanges;
+import org.pinion.toolkit.internal.BackupSeries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +91,7 @@ final class BackupStamp {
     }
 
     private static byte[] stamp(String revision, Path backup) throws IOException {
-        return String.join("\n", revision, describe(backup), describe(RecordBackup.beside(backup)))
+        return String.join("\n", revision, describe(backup), describe(BackupSeries.recordsOf(backup)))
                 .getBytes(StandardCharsets.UTF_8);
     }
 

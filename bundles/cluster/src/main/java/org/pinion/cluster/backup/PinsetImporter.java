@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +71,10 @@ final class PinsetImporter implements PinsetImport {
     private final AgreedClock clock;
     private final Commits commits;
     private final ShardedPins shards;
+    private final Callable<?> backup;
 
-    PinsetImporter(LocalPeer peer, PinningModule pinning) {
+    /** {@code backup} saves the state before an import replaces it. */
+    PinsetImporter(LocalPeer peer, PinningModule pinning, Callable<?> backup) {
         saved = new PinRestorer(peer, pinning);
         executors = peer.executors();
         state = peer.part(PinState.class);
@@ -80,6 +83,7 @@ final class PinsetImporter implements PinsetImport {
         clock = new AgreedClock(peer);
         commits = new Commits(peer.parts());
         shards = pinning.shards();
+        this.backup = backup;
     }
 
     @Override
@@ -180,10 +184,26 @@ final class PinsetImporter implements PinsetImport {
                     }
                 });
                 kept.sort();
+                if (!wishes.dryRun()) {
+                    backUp();
+                }
             }
             Cursor<Pin> all = read.pins();
             pins = all;
             return all;
+        }
+
+        private void backUp() {
+            try {
+                backup.call();
+            } catch (Exception e) {
+                ClusterException cause = ClusterException.of(e);
+                throw new ClusterException(
+                        cause.code(),
+                        "the pin set could not be saved before it is replaced: " + cause.getMessage()
+                                + "; nothing was changed. Correct that, or run the import at another peer",
+                        e);
+            }
         }
 
         private PinFile read() {

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
@@ -50,7 +51,9 @@ class PinsetImporterTest {
     private static final Wishes REPLACE = new Wishes(true, false, false);
 
     private final Fakes fakes = new Fakes();
-    private final PinsetImporter imports = new PinsetImporter(fakes.peer, fakes.pinning());
+    private final List<Integer> backedUpSizes = new ArrayList<>();
+    private Callable<?> backup = () -> backedUpSizes.add(fakes.state.pins.size());
+    private final PinsetImporter imports = new PinsetImporter(fakes.peer, fakes.pinning(), () -> backup.call());
     private final Instant old = Instant.ofEpochSecond(1_000_000);
     private final List<Pin> saved = new ArrayList<>();
     private int open;
@@ -127,6 +130,23 @@ class PinsetImporterTest {
         }
         assertThat(run(REPLACE)).isEqualTo(counts(0, 0, 1, 4998, 0));
         assertThat(fakes.state.pins.values()).containsExactlyElementsOf(saved);
+    }
+
+    @Test
+    void onlyAnImportThatReplacesSavesThePinSetFirstAndDoesNothingWithoutThat() {
+        saved.add(pin(1, -1, -1));
+        fakes.state.pins.put(cid(2), pin(2, -1, -1));
+        run(ADD);
+        run(new Wishes(true, false, true));
+        run(REPLACE);
+        assertThat(backedUpSizes).containsExactly(2);
+
+        fakes.state.pins.put(cid(2), pin(2, -1, -1));
+        backup = () -> {
+            throw new ClusterException(ErrorCode.STORAGE, "disk full");
+        };
+        assertThatThrownBy(() -> run(REPLACE)).hasMessageContaining("disk full; nothing was changed");
+        assertThat(fakes.state.pins).containsOnlyKeys(cid(1), cid(2));
     }
 
     @Test

@@ -13,13 +13,10 @@
  */
 package org.pinion.spi.records;
 
-import java.util.Iterator;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.pinion.spi.flow.Cursor;
 
 /**
@@ -39,39 +36,14 @@ public record SavedRecord(ClusterRecord record, String logPosition) {
         }
     }
 
-    /** All records of a running peer, by table and key. Reading blocks on the disk. */
+    /** All records of a running peer, as in a {@link StateSnapshot}. */
     public static Cursor<SavedRecord> all(ClusterRecords records) {
-        return all(
-                records.tables(),
-                table -> records.scan(table, ""),
-                () -> records instanceof RecordChanges log ? log.logPosition() : Optional.empty());
+        return StateSnapshot.of(records, Cursor::empty).records();
     }
 
-    /** The records of some tables. {@code position} is asked after each {@code scan} has been opened. */
-    public static Cursor<SavedRecord> all(
-            List<String> tables, Function<String, Cursor<ClusterRecord>> scan, Supplier<Optional<String>> position) {
-        Iterator<String> remaining = tables.iterator();
-        return new Cursor<>() {
-            private Cursor<ClusterRecord> table = Cursor.empty();
-
-            @Override
-            public @Nullable SavedRecord next() {
-                ClusterRecord next = table.next();
-                boolean beginsTable = next == null;
-                while (next == null && remaining.hasNext()) {
-                    table.close();
-                    table = scan.apply(remaining.next());
-                    next = table.next();
-                }
-                return next == null
-                        ? null
-                        : new SavedRecord(next, beginsTable ? position.get().orElse("") : "");
-            }
-
-            @Override
-            public void close() {
-                table.close();
-            }
-        };
+    /** Gives the first record of each table the position that covers them all. */
+    public static Cursor<SavedRecord> all(Cursor<ClusterRecord> records, Optional<String> position) {
+        Set<String> begun = new HashSet<>();
+        return records.map(record -> new SavedRecord(record, begun.add(record.table()) ? position.orElse("") : ""));
     }
 }

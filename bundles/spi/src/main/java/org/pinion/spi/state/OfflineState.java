@@ -39,6 +39,11 @@ public interface OfflineState {
         return exportTo(store, out);
     }
 
+    /** Whether an interrupted import has left only a part of its pins, which cannot be exported. */
+    default boolean isHalfImported(Datastore store) {
+        return false;
+    }
+
     /** Replaces the pin set by the lines of {@code in}; returns how many. All or nothing: a bad line changes nothing. */
     long importFrom(Datastore store, InputStream in) throws IOException;
 

@@ -114,6 +114,7 @@ import org.pinion.spi.placement.AllocationFilter;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.state.JsonPinText;
+import org.pinion.state.JsonRecordText;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 
@@ -202,6 +203,7 @@ public final class SimulatedProcess {
         }
         register(new ProtobufPinCodec());
         register(new JsonPinText());
+        register(new JsonRecordText());
         consensus = startEngine(peer.savedEngine, register(new PinStateComponent(context)));
     }
 

@@ -13,13 +13,20 @@
  */
 package org.pinion.api.restapi;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.pinion.json.PinForm;
+import org.pinion.json.document.Documents;
+import org.pinion.json.model.records.ExportedRecord;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.consensus.History;
@@ -30,13 +37,19 @@ import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.PinParameters;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.Privacy;
+import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.SavedRecord;
+import org.pinion.spi.records.StateSnapshot;
+import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.internal.ClusterPrivacy;
+import org.pinion.toolkit.internal.UnsealedSecrets;
 
 /** The pin set as a whole: saved, and brought back. */
 final class StateRoutes {
@@ -49,6 +62,8 @@ final class StateRoutes {
     private final Part<PinsetImport> imports;
     private final Part<History> history;
     private final Part<ClusterPrivacy> privacy;
+    private final Part<PinState> state;
+    private final Part<ClusterRecords> records;
     private final Executors executors;
 
     StateRoutes(Parts parts, Executors executors) {
@@ -56,6 +71,8 @@ final class StateRoutes {
         imports = parts.of(PinsetImport.class);
         history = parts.of(History.class);
         privacy = parts.of(ClusterPrivacy.class);
+        state = parts.of(PinState.class);
+        records = parts.of(ClusterRecords.class);
         this.executors = executors;
     }
 
@@ -67,6 +84,17 @@ final class StateRoutes {
                         .permission(Permission.READ)
                         .response(Payload.lines(Schemas.PIN))
                         .rawOf(StateRoutes::export),
+                Endpoint.get(
+                                "StateBackup",
+                                "/state/backup",
+                                "Exports the pins and then the cluster records of one moment")
+                        .longList()
+                        .tag(Tags.PINION)
+                        .permission(Permission.ADMIN)
+                        .response(Payload.lines(ApiSchema.oneOf(Schemas.PIN, Documents.schema(ExportedRecord.class))))
+                        .completedBy((self, builder) -> builder.sensitiveIf(
+                                        UnsealedSecrets.REASON, request -> UnsealedSecrets.existIn(self.records.now()))
+                                .raw(self::exportWithRecords)),
                 Endpoint.post("StateImport", "/state", "Imports pins; the last line of the response is the result")
                         .tag(Tags.PINION)
                         .permission(Permission.ADMIN)
@@ -97,13 +125,68 @@ final class StateRoutes {
 
     /** In the present shapes, whoever asks: the text is there to be read again. */
     private CompletionStage<Void> export(Exchange exchange) {
+        BiConsumer<JsonBuffer, Pin> pinLine = pinLine();
+        return Replies.lines(executors, Legacy.unwanted(exchange), pinset.get().list(null), pinLine);
+    }
+
+    private BiConsumer<JsonBuffer, Pin> pinLine() {
         Privacy ofPins = privacy.get().ofContent();
         Instant now = executors.clock().instant();
+        return (out, pin) -> out.value(
+                json -> out.pins().exportedPin(json, OwnerMarks.asExported(pin, now), PinForm.STORED, ofPins));
+    }
+
+    private CompletionStage<Void> exportWithRecords(Exchange exchange) {
+        ClusterRecords present = records.now();
+        if (present == null) {
+            throw new ClusterException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "the consensus component is not running or has no cluster records; GET /state exports the pins");
+        }
+
+        BiConsumer<JsonBuffer, Pin> pinLine = pinLine();
+        PinState pins = state.get();
         return Replies.lines(
                 executors,
                 Legacy.unwanted(exchange),
-                pinset.get().list(null).map(pin -> OwnerMarks.asExported(pin, now)),
-                (out, pin) -> out.value(json -> out.pins().exportedPin(json, pin, PinForm.STORED, ofPins)));
+                pinsThenRecords(StateSnapshot.of(present, () -> pins.list(null))),
+                (out, line) -> {
+                    if (line instanceof Pin pin) {
+                        pinLine.accept(out, pin);
+                    } else {
+                        out.value(json -> writeRecord(json, (SavedRecord) line));
+                    }
+                });
+    }
+
+    private static Cursor<Object> pinsThenRecords(StateSnapshot snapshot) {
+        return new Cursor<>() {
+            private boolean hasPins = true;
+
+            @Override
+            public @Nullable Object next() {
+                Pin pin = hasPins ? snapshot.pins().next() : null;
+                hasPins = pin != null;
+                return hasPins ? pin : snapshot.records().next();
+            }
+
+            @Override
+            public void close() {
+                snapshot.close();
+            }
+        };
+    }
+
+    private static void writeRecord(JsonGenerator json, SavedRecord saved) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("table", saved.record().table());
+        json.writeStringField("key", saved.record().key());
+        json.writeStringField(
+                "value", Base64.getEncoder().encodeToString(saved.record().value()));
+        if (!saved.logPosition().isEmpty()) {
+            json.writeStringField("log_position", saved.logPosition());
+        }
+        json.writeEndObject();
     }
 
     private CompletionStage<Void> importPins(Exchange exchange) throws IOException {

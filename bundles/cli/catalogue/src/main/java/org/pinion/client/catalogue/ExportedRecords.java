@@ -13,8 +13,10 @@
  */
 package org.pinion.client.catalogue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.common.RecoverySecrets;
 import org.pinion.json.model.records.ImportedRecords;
@@ -38,6 +41,7 @@ final class ExportedRecords {
     static final String SECRET_FILE = "recovery-secret-file";
 
     private static final int FORBIDDEN = 403;
+    private static final String RECORD_START = "{\"table\":";
 
     private ExportedRecords() {}
 
@@ -45,21 +49,17 @@ final class ExportedRecords {
         return Path.of(pins + RecordText.FILE_SUFFIX);
     }
 
-    /** Writes the file if there are records. An existing one is replaced in any case, so that it is never outdated. */
-    static void export(ClientRun call, String pins) throws IOException {
+    /**
+     * Writes the pins and the records of one moment. An existing file of records is replaced even if there are none, so that it is never
+     * outdated.
+     *
+     * @return false, with nothing written, if the peer has no records or the caller may not read them
+     */
+    static boolean export(ClientRun call, String pins) throws IOException {
         Path file = beside(pins);
-        try (InputStream in = call.client().request("GET", "/records/export")) {
-            byte[] first = in.readNBytes(1);
-            if (first.length > 0 || Files.exists(file)) {
-                DurableFiles.replacePrivately(file, out -> {
-                    out.write(first);
-                    in.transferTo(out);
-                });
-                note(call, "the cluster records are in " + file);
-                if (hasSealedKeys(file)) {
-                    note(call, RecoverySecrets.REMINDER);
-                }
-            }
+        InputStream response;
+        try {
+            response = call.client().request("GET", "/state/backup");
         } catch (ApiException e) {
             if (e.code() != FORBIDDEN && !UNSUPPORTED.contains(e.code())) {
                 throw e;
@@ -67,7 +67,39 @@ final class ExportedRecords {
             if (e.code() == FORBIDDEN || Files.exists(file)) {
                 note(call, "the cluster records were not exported to " + file + ": " + e.getMessage());
             }
+            return false;
         }
+
+        // This charset passes every byte through.
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(response, StandardCharsets.ISO_8859_1))) {
+            // Neither file is replaced before the response has ended.
+            DurableFiles.replace(Path.of(pins), pinsOut -> {
+                String line = lines.readLine();
+                for (; line != null && !line.startsWith(RECORD_START); line = lines.readLine()) {
+                    pinsOut.write((line + "\n").getBytes(StandardCharsets.ISO_8859_1));
+                }
+                pinsOut.flush();
+                if (line != null || Files.exists(file)) {
+                    writeRecords(file, line, lines);
+                }
+            });
+        }
+
+        if (Files.exists(file)) {
+            note(call, "the cluster records are in " + file);
+            if (hasSealedKeys(file)) {
+                note(call, RecoverySecrets.REMINDER);
+            }
+        }
+        return true;
+    }
+
+    private static void writeRecords(Path file, @Nullable String first, BufferedReader rest) throws IOException {
+        DurableFiles.replacePrivately(file, out -> {
+            for (String line = first; line != null; line = rest.readLine()) {
+                out.write((line + "\n").getBytes(StandardCharsets.ISO_8859_1));
+            }
+        });
     }
 
     private static boolean hasSealedKeys(Path file) throws IOException {
@@ -88,13 +120,15 @@ final class ExportedRecords {
         } catch (IllegalArgumentException e) {
             throw call.failed("reading the recovery secret", String.valueOf(e.getMessage()));
         }
-        send(call, pins, secrets, true);
+        try (InputStream in = open(call, pins)) {
+            call.client().restoreRecords(in, secrets, true);
+        }
         return secrets;
     }
 
     /** Imports the file, and reports by table what that did. Returns the label and the reason of what has not returned. */
-    static List<String> restore(ClientRun call, String pins, String secrets, boolean dryRun) throws IOException {
-        ImportedRecords result = send(call, pins, secrets, dryRun);
+    static List<String> restore(ClientRun call, InputStream records, String secrets, boolean dryRun) {
+        ImportedRecords result = call.client().restoreRecords(records, secrets, dryRun);
         note(
                 call,
                 "cluster records " + (dryRun ? "would be " : "") + "added: " + result.added() + ", changed: "
@@ -115,10 +149,9 @@ final class ExportedRecords {
         return Objects.requireNonNullElse(result.notRestored(), List.of());
     }
 
-    private static ImportedRecords send(ClientRun call, String pins, String secrets, boolean dryRun)
-            throws IOException {
-        try (InputStream in = Files.newInputStream(beside(pins))) {
-            return call.client().restoreRecords(in, secrets, dryRun);
+    static InputStream open(ClientRun call, String pins) throws IOException {
+        try {
+            return Files.newInputStream(beside(pins));
         } catch (NoSuchFileException e) {
             throw call.failed(
                     "reading the cluster records",

@@ -13,17 +13,15 @@
  */
 package org.pinion.client.catalogue;
 
-import java.io.BufferedWriter;
+import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.zip.GZIPInputStream;
@@ -34,6 +32,7 @@ import org.pinion.client.command.Option;
 import org.pinion.common.InputFiles;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.consensus.HistoryReport;
+import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.NotRestored;
 
@@ -53,7 +52,7 @@ final class StateCommands {
                         Writes a snapshot of the pin set, one pin per line, in the format that ipfs-cluster-service \
                         state export writes on a stopped peer. The encoding has no effect. With --output, the file \
                         appears only when it is complete, and the cluster records, if there are any, are written to \
-                        FILE.records.
+                        FILE.records. Both files show the same moment.
                         """,
                         List.of(Example.of("{} --output /tmp/pins.jsonl", "exports the pin set, one pin per line")),
                         List.of(CommonOptions.OUTPUT),
@@ -64,7 +63,8 @@ final class StateCommands {
                         "Imports pins while the cluster runs",
                         """
                         Adds the pins from a file or from standard input to the pin set, and updates existing pins \
-                        that differ. With --replace, pins that are not in the file are removed. Each pin keeps its \
+                        that differ. With --replace, pins that are not in the file are removed, after the peer has saved its \
+                        pins and records as backups/replaced-N.jsonl.gz. Each pin keeps its \
                         allocations, unless too few of those peers are members.
                         Keys and versions return only with their content. The command lists those that do not return, and then fails.
                         The whole file is validated first: if a line is not a pin, that line is reported and nothing \
@@ -122,41 +122,29 @@ final class StateCommands {
 
     private static void save(CommandRun call) throws IOException {
         String name = call.option("output");
-        try (Cursor<String> lines = call.pins().exportState()) {
-            if (name.isEmpty()) {
-                for (String some = lines.next(); some != null; some = lines.next()) {
-                    call.print(some);
-                }
-                return;
-            }
-            Path file = Path.of(name).toAbsolutePath();
+        if (name.isEmpty()) {
+            call.pins().exportState().forEach(call::print);
+            return;
+        }
+
+        Path file = Path.of(name);
+        try {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
-                write(lines, file);
-                return;
-            }
-            Path part = file.resolveSibling(file.getFileName() + ".part");
-            try {
-                write(lines, part);
-                // a crash must leave either the previous file or all of the new one
-                try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
-                    written.force(true);
+                try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+                    writePins(call, out);
                 }
-                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(part);
-            }
-            if (call instanceof ClientRun run) {
-                ExportedRecords.export(run, name);
+            } else if (!(call instanceof ClientRun run && ExportedRecords.export(run, name))) {
+                DurableFiles.replace(file, out -> writePins(call, out));
             }
         } catch (NoSuchFileException e) {
             throw call.failed("creating output file", name + ": its folder is not there");
         }
     }
 
-    private static void write(Cursor<String> lines, Path file) throws IOException {
-        try (BufferedWriter out = Files.newBufferedWriter(file, StandardCharsets.UTF_8)) {
+    private static void writePins(CommandRun call, OutputStream out) throws IOException {
+        try (Cursor<String> lines = call.pins().exportState()) {
             for (String some = lines.next(); some != null; some = lines.next()) {
-                out.write(some);
+                out.write(some.getBytes(StandardCharsets.UTF_8));
             }
         }
     }
@@ -167,11 +155,14 @@ final class StateCommands {
         String name = call.argument(0);
         if (call instanceof ClientRun run && call.flag("with-records")) {
             String secrets = ExportedRecords.check(run, name);
-            long missing = wishes.replace() || !isEmpty(call, name) ? importPins(call, name, wishes, true) : 0;
-            // This request is the last, because its tokens can close the API.
-            List<String> keys = ExportedRecords.restore(run, name, secrets, wishes.dryRun());
-            keys.forEach(key -> nameMissing(call, key, wishes));
-            failIfMissing(call, missing + keys.size(), wishes);
+            // It is opened first, because the backup that precedes an import may move or delete it.
+            try (InputStream records = ExportedRecords.open(run, name)) {
+                long missing = wishes.replace() || !isEmpty(call, name) ? importPins(call, name, wishes, true) : 0;
+                // This request is the last, because its tokens can close the API.
+                List<String> keys = ExportedRecords.restore(run, records, secrets, wishes.dryRun());
+                keys.forEach(key -> nameMissing(call, key, wishes));
+                failIfMissing(call, missing + keys.size(), wishes);
+            }
             return;
         }
         if (!call.option(ExportedRecords.SECRET_FILE).isEmpty()) {

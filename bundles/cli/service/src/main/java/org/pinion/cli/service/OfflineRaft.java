@@ -13,8 +13,6 @@
  */
 package org.pinion.cli.service;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,22 +32,10 @@ final class OfflineRaft {
 
     /** Finds the data folder in the peer's settings. */
     OfflineRaft(Path peerFolder, List<Setting> settings) throws IOException {
-        String folder = value(settings, "data_folder");
+        String folder = OfflineBackup.value(settings, "consensus.raft.data_folder");
         backups = new RaftBackups(
                 folder.isEmpty() ? peerFolder.resolve("raft") : Path.of(folder),
-                Integer.parseInt(value(settings, "backups_rotate")));
-    }
-
-    private static String value(List<Setting> settings, String key) throws IOException {
-        for (Setting setting : settings) {
-            if (setting.key().equals("consensus.raft." + key)) {
-                try (JsonParser json = new JsonFactory().createParser(setting.value())) {
-                    json.nextToken();
-                    return json.getValueAsString("");
-                }
-            }
-        }
-        return "";
+                Integer.parseInt(OfflineBackup.value(settings, "consensus.raft.backups_rotate")));
     }
 
     /**

@@ -13,8 +13,11 @@
  */
 package org.pinion.cli.service;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -40,15 +43,17 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordText;
-import org.pinion.spi.records.SavedRecord;
 import org.pinion.toolkit.internal.SecretRecovery;
 
 /** The file with the cluster records that accompanies the exported pins of a stopped peer. */
-final class RecordsFile {
+final class RecordsFile implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Path file;
     private final RecordText text = Providers.one(RecordText.class, one -> true, "");
+
+    /** Stays open between the readings, because the backup that precedes an import may move or delete the file. */
+    private @Nullable FileChannel opened;
 
     private RecordsFile(Path file) {
         this.file = file;
@@ -74,11 +79,7 @@ final class RecordsFile {
         AtomicLong count = new AtomicLong();
         try {
             DurableFiles.replacePrivately(file, out -> {
-                try (Cursor<String> lines = SavedRecord.all(
-                                RecordRows.tables(store),
-                                table -> RecordRows.records(store, table, ""),
-                                () -> RecordRows.logPosition(store))
-                        .map(text::line)) {
+                try (Cursor<String> lines = RecordRows.saved(store).map(text::line)) {
                     for (String line = lines.next(); line != null; line = lines.next()) {
                         out.write(line.getBytes(StandardCharsets.UTF_8));
                         count.incrementAndGet();
@@ -106,7 +107,7 @@ final class RecordsFile {
     /** Unwraps the sealing secrets in the file for the peer in a folder, and fails if a given recovery secret does not fit. */
     SecretRecovery.Plan recover(Path peerFolder, String secretFile, Map<String, String> environment)
             throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = fromStart()) {
             return Providers.one(SecretRecovery.Offline.class, one -> true, "")
                     .of(peerFolder)
                     .plan(text.read(in), RecoverySecrets.read(secretFile, environment));
@@ -140,7 +141,7 @@ final class RecordsFile {
     /** Returns the last position in the file, which covers all its records. */
     private Optional<String> read(Consumer<RecordChange> reader) {
         String[] last = {""};
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = fromStart()) {
             text.readSaved(in).forEach(saved -> {
                 ClusterRecord record = saved.record();
                 reader.accept(new RecordChange(record.table(), record.key(), record.value(), 0));
@@ -153,6 +154,23 @@ final class RecordsFile {
             throw new CommandFailed("reading the cluster records: open " + file + ": no such file or directory", e);
         } catch (IOException | ClusterException e) {
             throw new CommandFailed("reading the cluster records in " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private InputStream fromStart() throws IOException {
+        if (opened == null) {
+            opened = FileChannel.open(file);
+        }
+        return new FilterInputStream(Channels.newInputStream(opened.position(0))) {
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (opened != null) {
+            opened.close();
         }
     }
 

@@ -37,6 +37,7 @@ import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.records.ImportedRecords;
+import org.pinion.spi.config.ConfigFiles.Setting;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -81,25 +82,28 @@ final class StateCommand {
         void run(OfflineState state, OpenDatastore store, Privacy privacy, Runnable saveOld) throws IOException;
     }
 
-    private void replacePins(Map<String, String> consensus, NewStoreFlag newStore, String doing, Replacement work)
+    private void replacePins(
+            Map<String, String> consensus, NewStoreFlag newStore, OfflineBackup backup, String doing, Replacement work)
             throws IOException {
         Map<String, String> flags = new HashMap<>(consensus);
         flags.putAll(newStore.flags(program.surroundings));
         StoppedPeer.open(program.surroundings, ServiceCommand.NAME, program.folder(), flags, doing, (files, store) -> {
             OfflineState state = Providers.one(OfflineState.class, one -> true, "");
-            if (!files.components().containsKey("consensus.raft")) {
-                work.run(state, store, files.privacy(), () -> {});
-                return;
+            List<Setting> settings =
+                    Providers.configFiles().settings(program.folder(), program.surroundings.environment(), consensus);
+            OfflineRaft raft = files.components().containsKey("consensus.raft")
+                    ? new OfflineRaft(program.folder(), settings)
+                    : null;
+            work.run(state, store, files.privacy(), () -> {
+                backup.save(program.folder(), settings, state, store, files.privacy())
+                        .ifPresent(saved -> say("the old pins and records are saved in " + saved));
+                if (raft != null) {
+                    raft.savePins(store).ifPresent(saved -> say("the old pin set is kept in " + saved));
+                }
+            });
+            if (raft != null) {
+                raft.deleteLog();
             }
-            OfflineRaft raft = new OfflineRaft(
-                    program.folder(),
-                    Providers.configFiles().settings(program.folder(), program.surroundings.environment(), consensus));
-            work.run(
-                    state,
-                    store,
-                    files.privacy(),
-                    () -> raft.savePins(store).ifPresent(saved -> say("the old pin set is kept in " + saved)));
-            raft.deleteLog();
         });
     }
 
@@ -184,7 +188,8 @@ final class StateCommand {
             header = "Replaces the pinset with the pins in a file or on standard input",
             description = {
                 "Reads the output of export. Without --skip-invalid, an invalid line changes nothing.",
-                "The cluster records are replaced by those in FILE.records if it exists, and kept otherwise."
+                "The cluster records are replaced by those in FILE.records if it exists, and kept otherwise.",
+                "The old pins and records are first saved as backups/replaced-N.jsonl.gz."
             })
     static final class Import implements Callable<Integer> {
         private static final List<String> TABLES_OF_LABELS = List.of("buckets", "names", "pin-names");
@@ -241,6 +246,9 @@ final class StateCommand {
         @Mixin
         private NewStoreFlag newStore = new NewStoreFlag();
 
+        @Mixin
+        private OfflineBackup backup = new OfflineBackup();
+
         @Parameters(paramLabel = "[FILE]", arity = "0..*")
         private List<String> files = List.of();
 
@@ -251,10 +259,16 @@ final class StateCommand {
                 return 0;
             }
             RecordsFile found = RecordsFile.of(records, files.isEmpty() ? null : files.get(0));
-            RecordsFile source = found != null && (records != null || found.exists()) ? found : null;
+            try (RecordsFile source = found != null && (records != null || found.exists()) ? found : null) {
+                replace(peers, source);
+            }
+            return 0;
+        }
+
+        private void replace(List<PeerId> peers, @Nullable RecordsFile source) throws IOException {
             SecretRecovery.Plan recovery = check(source);
             parent.replacePins(
-                    consensus.importFlags(), newStore, "importing state", (state, store, privacy, saveOld) -> {
+                    consensus.importFlags(), newStore, backup, "importing state", (state, store, privacy, saveOld) -> {
                         // The import deletes the log. Unless the file says otherwise, the records are no newer than its
                         // end.
                         Optional<String> logEnd = RecordRows.logPosition(store);
@@ -267,8 +281,8 @@ final class StateCommand {
                         try (InputStream in = partial || !changes.isNone() ? pins(open(), changes) : open()) {
                             state.importChecked(store, in, ofPins -> {
                                 privacy.checkImport(ofPins, "set cluster.private to true in service.json");
-                                recovery.store().run();
                                 saveOld.run();
+                                recovery.store().run();
                             });
                         }
                         logEnd.ifPresent(position -> RecordRows.setImportPosition(store, position));
@@ -286,7 +300,6 @@ final class StateCommand {
             if (!recovery.warning().isEmpty()) {
                 parent.say("Warning: " + recovery.warning());
             }
-            return 0;
         }
 
         private SecretRecovery.Plan check(@Nullable RecordsFile source) throws IOException {
@@ -349,7 +362,8 @@ final class StateCommand {
             header = "Removes the pinset, the cluster records and all consensus data",
             description = {
                 "Keeps the configuration, the identity, the peerstore and the pins of the IPFS node.",
-                "Also keeps the records that withdraw access: revocations, denylist rules and distrusted peers."
+                "Also keeps the records that withdraw access: revocations, denylist rules and distrusted peers.",
+                "The old pins and records are first saved as backups/replaced-N.jsonl.gz."
             })
     static final class Cleanup implements Callable<Integer> {
         @ParentCommand
@@ -367,6 +381,9 @@ final class StateCommand {
         @Mixin
         private NewStoreFlag newStore = new NewStoreFlag();
 
+        @Mixin
+        private OfflineBackup backup = new OfflineBackup();
+
         @Option(names = "--all-records", description = "also remove the records that withdraw access")
         private boolean allRecords;
 
@@ -376,12 +393,13 @@ final class StateCommand {
             if (!parent.confirmed(force, question)) {
                 return 0;
             }
-            parent.replacePins(consensus.flags(), newStore, "cleaning state", (state, store, privacy, saveOld) -> {
-                saveOld.run();
-                state.cleanPins(store);
-                cleanRecords(store);
-                parent.say("data correctly cleaned up");
-            });
+            parent.replacePins(
+                    consensus.flags(), newStore, backup, "cleaning state", (state, store, privacy, saveOld) -> {
+                        saveOld.run();
+                        state.cleanPins(store);
+                        cleanRecords(store);
+                        parent.say("data correctly cleaned up");
+                    });
             return 0;
         }
 

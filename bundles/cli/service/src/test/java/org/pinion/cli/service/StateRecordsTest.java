@@ -22,10 +22,12 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,18 +37,26 @@ import org.pinion.state.JsonRecordText;
 
 @Tag("slow")
 class StateRecordsTest {
+    private static final String PIN = "{\"cid\":\"bafkqaaa\",\"type\":\"pin\",\"max_depth\":-1}\n";
+
     @TempDir
     Path folder;
 
+    private final Map<String, String> environment = new HashMap<>();
+
     private String run(String... arguments) {
+        return run(0, arguments);
+    }
+
+    private String run(int expectedStatus, String... arguments) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
         int status = Main.run(
-                new Surroundings(InputStream.nullInputStream(), both, both, Map.of()),
+                new Surroundings(InputStream.nullInputStream(), both, both, environment),
                 Stream.concat(Stream.of("--config", folder.resolve("peer").toString()), Stream.of(arguments))
                         .toArray(String[]::new));
         String text = output.toString(StandardCharsets.UTF_8);
-        assertThat(status).as(text).isZero();
+        assertThat(status).as(text).isEqualTo(expectedStatus);
         return text;
     }
 
@@ -101,6 +111,50 @@ class StateRecordsTest {
                 "users alice/0 1");
 
         run("state", "cleanup", "-f", "--all-records");
+        assertStored();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crdt", "raft"})
+    void aCleanupAndAnImportSaveWhatTheyReplace(String consensus) throws IOException {
+        run("init", "--consensus", consensus);
+        environment.put("CLUSTER_BACKUP_KEEP", "1");
+        Files.writeString(folder.resolve("first.records"), lines("revocations eve 1", "users alice/0 1"));
+        Path first = Files.writeString(folder.resolve("first"), PIN);
+        run("state", "import", "-f", first.toString());
+        Path backup = folder.resolve("peer/backups/replaced-1.jsonl.gz");
+        assertThat(backup).doesNotExist();
+
+        assertThat(run("state", "cleanup", "-f")).contains(backup.toString());
+        assertThat(run("state", "cleanup", "-f")).doesNotContain("replaced-");
+        run("state", "import", "-f", backup.toString());
+        assertStored("revocations eve 1", "users alice/0 1");
+        assertThat(folder.resolve("pins")).content().contains("bafkqaaa");
+
+        restore("users bob/0 1");
+        // The backup of this import pushes out the one that it reads.
+        run("state", "import", "-f", backup.toString());
+        assertThat(backup).doesNotExist();
+        assertStored("revocations eve 1", "users alice/0 1");
+        assertThat(folder.resolve("pins")).content().contains("bafkqaaa");
+        run(
+                "state",
+                "import",
+                "-f",
+                backup.resolveSibling("replaced-2.jsonl.gz").toString());
+        assertStored("revocations eve 1", "users bob/0 1");
+    }
+
+    @Test
+    void nothingIsReplacedIfTheBackupFailsUnlessTheOperatorDoesWithoutIt() throws IOException {
+        run("init");
+        restore("users alice/0 1");
+        Files.createFile(folder.resolve("peer/backups"));
+
+        assertThat(run(1, "state", "cleanup", "-f")).contains("Nothing was changed", "--no-backup");
+        assertStored("users alice/0 1");
+
+        run("state", "cleanup", "-f", "--no-backup");
         assertStored();
     }
 }

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.json.document.DocumentField;
@@ -107,6 +108,20 @@ public final class RecordCounters {
                 }
             }
             write.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Runs a short read while no batch with records is written. */
+    <T> T betweenWrites(Supplier<T> read) {
+        if (!tryLock()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "a write of cluster records has not ended within " + LOCK_TIMEOUT.toSeconds() + "s; try again");
+        }
+        try {
+            return read.get();
         } finally {
             lock.unlock();
         }

@@ -30,6 +30,7 @@ public final class RecordFeed {
     private final Supplier<List<RecordListener>> listeners;
     private final LongAdder count = new LongAdder();
     private final RecordCounters counters = new RecordCounters();
+    private volatile boolean halfInstalled;
 
     /** Reads the current listeners for each group of changes. */
     public RecordFeed(Supplier<List<RecordListener>> listeners) {
@@ -57,6 +58,16 @@ public final class RecordFeed {
                 }
             }
         }
+    }
+
+    /** Whether the installation of a snapshot has begun and not ended, so that the pins and records are partly old and partly new. */
+    public boolean isHalfInstalled() {
+        return halfInstalled;
+    }
+
+    /** Sets {@link #isHalfInstalled}. */
+    public void setHalfInstalled(boolean half) {
+        halfInstalled = half;
     }
 
     /** Reports that the next changes come from a snapshot. A listener that throws does not affect the others. */

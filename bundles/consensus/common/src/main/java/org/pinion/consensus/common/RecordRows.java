@@ -36,6 +36,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.SavedRecord;
 
 /**
  * The rows of the cluster records in {@code META}. CRDT and Raft use the same rows, so records survive a change of consensus.
@@ -107,6 +108,12 @@ public final class RecordRows {
     /** All records, sorted by name. */
     public static Cursor<RecordChange> records(Datastore store) {
         return LIVE.scan(store).map(row -> decode(row.key(), row.value(), true).change());
+    }
+
+    /** All records for an export, from one scan. No record may be written during the call. */
+    public static Cursor<SavedRecord> saved(Datastore store) {
+        Optional<String> position = logPosition(store);
+        return SavedRecord.all(records(store).map(RecordChange::toRecord), position);
     }
 
     /** The records behind a {@link RecordChange#name}, sorted by name; all of them for an empty one. */

@@ -18,9 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
@@ -31,10 +33,11 @@ import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordCounter;
 import org.pinion.spi.records.RecordCounts;
 import org.pinion.spi.records.RecordQuorum;
+import org.pinion.spi.records.StateSnapshot;
 
 /** Reads cluster records from {@link RecordRows} and checks writes. A consensus component adds the replication. */
 public abstract class StoredRecords
-        implements ClusterRecords, RecordCommits, RecordQuorum, RecordChanges, RecordCounts {
+        implements ClusterRecords, RecordCommits, RecordQuorum, RecordChanges, RecordCounts, StateSnapshot.Source {
     /** Why a follower cannot write records. */
     protected static final String FOLLOWER =
             "this peer is in follower mode and cannot write cluster records; use a trusted peer";
@@ -47,6 +50,9 @@ public abstract class StoredRecords
 
     /** Throws {@code UNAVAILABLE} while a table must not be read. By default every table may. */
     protected void checkReadable(String table) {}
+
+    /** Throws {@code UNAVAILABLE} while the stored state may have a part of a commit. By default it never has. */
+    protected void checkWhole() {}
 
     private Datastore storeOf(String table) {
         checkReadable(table);
@@ -157,6 +163,25 @@ public abstract class StoredRecords
     @Override
     public final List<String> tables() {
         return RecordRows.tables(store());
+    }
+
+    @Override
+    public final StateSnapshot snapshot(Supplier<Cursor<Pin>> pins) {
+        Datastore store = store();
+        // The first listing may build indexes, for which no commit should wait.
+        pins.get().close();
+        return recordFeed().counters().betweenWrites(() -> {
+            checkWhole();
+            Cursor<Pin> listed = pins.get();
+            try {
+                // An installation of a snapshot can begin with its pins, which the lock does not hold up.
+                checkWhole();
+                return new StateSnapshot(listed, RecordRows.saved(store));
+            } catch (RuntimeException e) {
+                listed.close();
+                throw e;
+            }
+        });
     }
 
     @Override

@@ -362,6 +362,15 @@ public final class RaftConsensus extends StoredRecords
     }
 
     @Override
+    protected void checkWhole() {
+        if (recordFeed.isHalfInstalled()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "this peer is installing a snapshot of the leader; try again, or ask another peer");
+        }
+    }
+
+    @Override
     protected RecordFeed recordFeed() {
         return recordFeed;
     }

@@ -17,8 +17,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,12 +31,14 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Condition;
 import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
 import org.pinion.spi.records.RecordCommit.Write;
 import org.pinion.spi.records.RecordReader;
+import org.pinion.spi.records.StateSnapshot;
 
 /** What the contract tests leave out: the order of entries on a full peer, and members of release 0.3.0. */
 @Tag("slow")
@@ -170,6 +176,36 @@ class RaftCommitsTest {
                 assertThatThrownBy(() ->
                                 TestCluster.join(b.consensus().addPeer(old.id()).toCompletableFuture()))
                         .hasMessageContaining("this cluster uses commits with pins");
+            }
+        }
+    }
+
+    @Test
+    void noCommitComesBetweenThePinsAndTheRecordsOfASnapshot() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            TestPeer a = cluster.start("a");
+            commit(a, withPin(0));
+            AtomicInteger numbers = new AtomicInteger();
+            List<CompletableFuture<Outcome>> commits = new ArrayList<>();
+
+            try (StateSnapshot snapshot = StateSnapshot.of(a.consensus(), () -> {
+                Cursor<Pin> pins = a.pins().list(null);
+                CompletableFuture<Outcome> commit =
+                        a.consensus().commit(withPin(numbers.incrementAndGet())).toCompletableFuture();
+                commits.add(commit);
+                // The commit gets its chance, unless the snapshot holds it up.
+                commit.copy()
+                        .completeOnTimeout(null, 500, TimeUnit.MILLISECONDS)
+                        .join();
+                return pins;
+            })) {
+                commits.forEach(TestCluster::join);
+
+                assertThat(snapshot.records()
+                                .filter(saved -> saved.record().table().equals("t"))
+                                .take(10))
+                        .isNotEmpty()
+                        .hasSameSizeAs(snapshot.pins().take(10));
             }
         }
     }

@@ -28,12 +28,16 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
 import org.pinion.spi.records.RecordCounts.Count;
 import org.pinion.spi.records.RecordReader;
+import org.pinion.spi.records.SavedRecord;
+import org.pinion.spi.records.StateSnapshot;
 
 /** What the cluster records do between two members, also when one of them is full. */
 public abstract class ReplicatedRecordsContract {
@@ -136,5 +140,22 @@ public abstract class ReplicatedRecordsContract {
 
         assertThat(full.get("revocations", "its own")).isPresent();
         assertThat(pair.b().localKeys()).isEmpty();
+    }
+
+    @Test
+    void aSnapshotShowsNoPartOfACommitThatFollowsIt() {
+        Pair pair = start();
+        String laterTable = ContractRecords.TABLE + "-2";
+        pair.a().commit(put("old", ""), new RecordCommit.Write(laterTable, "old", new byte[0]));
+
+        try (StateSnapshot snapshot = StateSnapshot.of(pair.a().records(), Cursor::empty)) {
+            Cursor<ClusterRecord> saved = snapshot.records()
+                    .map(SavedRecord::record)
+                    .filter(row -> row.table().startsWith(ContractRecords.TABLE));
+            assertThat(saved.next()).extracting(ClusterRecord::table).isEqualTo(ContractRecords.TABLE);
+            pair.a().commit(put("new", ""), new RecordCommit.Write(laterTable, "new", new byte[0]));
+
+            assertThat(saved.take(10)).extracting(ClusterRecord::key).containsExactly("old");
+        }
     }
 }

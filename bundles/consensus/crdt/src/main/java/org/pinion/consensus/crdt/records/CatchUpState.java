@@ -14,6 +14,7 @@
 package org.pinion.consensus.crdt.records;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -137,6 +138,11 @@ final class CatchUpState {
     /** As {@link #isIncomplete(String)}, while no log is open. Blocks on the disk. */
     static boolean isIncomplete(Datastore store, String table) {
         return INCOMPLETE.contains(store, table);
+    }
+
+    /** The tables that may show a part of a commit. Blocks on the disk. */
+    static List<String> incompleteTables(Datastore store) {
+        return INCOMPLETE.scan(store).map(Column.Entry::key).take(Integer.MAX_VALUE);
     }
 
     /** Whether the stored records may contradict the order of some trusted peer's log. */

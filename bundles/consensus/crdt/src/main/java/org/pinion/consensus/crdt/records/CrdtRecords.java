@@ -391,6 +391,11 @@ public final class CrdtRecords extends StoredRecords
     }
 
     @Override
+    protected void checkWhole() {
+        CatchUpState.incompleteTables(store()).forEach(this::checkReadable);
+    }
+
+    @Override
     protected Datastore store() {
         return gate.store(datastore);
     }

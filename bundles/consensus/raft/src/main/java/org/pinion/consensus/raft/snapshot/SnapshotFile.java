@@ -170,6 +170,7 @@ public final class SnapshotFile {
             throws IOException {
         PinStorage storage = removals.storage();
         Batches batches = new Batches(storage, removals, listener);
+        records.setHalfInstalled(true);
         try (DataInputStream in = open(file);
                 Cursor<Pin> here = storage.pins().list(null)) {
             boolean hasRecords = readHead(in, file);
@@ -204,6 +205,7 @@ public final class SnapshotFile {
             }
         }
         batches.end(last);
+        records.setHalfInstalled(false);
     }
 
     private static byte @Nullable [] read(DataInputStream in) throws IOException {

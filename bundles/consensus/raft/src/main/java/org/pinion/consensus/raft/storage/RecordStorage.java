@@ -130,6 +130,11 @@ public final class RecordStorage {
         return new RecordPolicies(storage.store());
     }
 
+    /** See {@link RecordFeed#isHalfInstalled}. */
+    public void setHalfInstalled(boolean half) {
+        feed.setHalfInstalled(half);
+    }
+
     /** Makes the records equal to those of a snapshot, which are sorted by name. */
     public void install(Cursor<RecordChange> records, Consumer<WriteBatch> write) {
         WriteBatch mark = new WriteBatch(Purpose.RECORDS);
