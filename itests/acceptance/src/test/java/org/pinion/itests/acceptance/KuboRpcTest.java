@@ -36,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestPeer;
+import org.pinion.spi.cluster.Versions;
 
 /** The Kubo RPC API and the gateway inside a running peer. The tests of their bundle cover commands and formats. */
 @UsesSinglePeer
@@ -67,7 +68,8 @@ class KuboRpcTest {
         for (Map.Entry<String, JsonNode> pin :
                 JSON.readTree(call("pin/ls")).path("Keys").properties()) {
             if (!pin.getValue().path("Type").asText().equals("indirect")) {
-                call("pin/rm?arg=" + pin.getKey());
+                // It is refused for the operator's pins.
+                post("pin/rm?arg=" + pin.getKey(), new byte[0]);
             }
         }
     }
@@ -145,7 +147,7 @@ class KuboRpcTest {
     void aLocalPinIsAProblemUntilTheClusterPinsItAndItsUnpinLeavesThatCopy() throws Exception {
         String file = add("pin=false", "one copy");
         assertThat(get("/ipfs/" + file).statusCode()).isEqualTo(404);
-        String root = add("wrap-with-directory=true&pin-name=notes", "one copy");
+        String root = addLocally("wrap-with-directory=true&pin-name=notes", "one copy");
         assertThat(call("pin/ls?name=notes")).contains(root);
         await(
                 "a block below the pin is served",
@@ -163,10 +165,8 @@ class KuboRpcTest {
     }
 
     @Test
-    void withClusterPinsAnUnpinEndsOnlyTheApplicationsRequest() throws Exception {
-        String earlier = add("", "pinned before the setting");
-        setClusterPins(true);
-        try {
+    void anUnpinEndsOnlyTheApplicationsRequest() throws Exception {
+        String earlier = addLocally("", "pinned by an earlier release");
             String own = add("pin-name=mine", "the application's");
             String shared = add("wrap-with-directory=true", "also the operator's");
             String block = JSON.readTree(
@@ -182,13 +182,39 @@ class KuboRpcTest {
 
             call("pin/rm?arg=" + own + "&arg=" + shared + "&arg=" + earlier);
             assertThat(text(post("pin/rm?arg=" + shared, new byte[0]))).contains("not pinned");
-            assertThat(call("pin/ls")).doesNotContain(own, shared, earlier);
+            assertThat(call("pin/ls")).contains(shared).doesNotContain(own, earlier);
             assertThat(get("/ipfs/" + own).statusCode()).isEqualTo(404);
             call("pin/add?recursive=false&arg=" + shared);
             call("repo/gc");
             assertThat(call("cat?offline=true&arg=" + shared + "/a.txt")).isEqualTo("also the operator's");
+        }
+
+    @Test
+    void thePinsOfClusterPeersThatUseTheNodeStayOnIt() throws Exception {
+        String[] goProgram = {"User-Agent", "Go-http-client/1.1", "Content-Type", ""};
+        String program = add("pin=false", "of a program in Go");
+        post("pin/add?arg=" + program, new byte[0], goProgram);
+        assertThat(peer.get("/allocations/" + program).status()).isEqualTo(200);
+
+        for (String[] connector : List.of(goProgram, new String[] {"User-Agent", Versions.AGENT})) {
+            String cid = add("pin=false", "followed by " + connector[1]);
+            post("pin/add?recursive=true&progress=true&arg=" + cid, new byte[0], connector);
+            assertThat(call("pin/ls?type=recursive")).contains(cid);
+            assertThat(peer.get("/allocations/" + cid).status()).isEqualTo(404);
+
+            post("pin/rm?arg=" + cid + "&arg=" + program, new byte[0], connector);
+            assertThat(call("pin/ls?type=recursive")).doesNotContain(cid);
+            assertThat(peer.get("/allocations/" + program).status()).isEqualTo(200);
+            assertThat(text(post("pin/ls?type=recursive", new byte[0], connector))).contains(program);
+        }
+    }
+
+    private static String addLocally(String options, String content) throws IOException, InterruptedException {
+        setClusterPins(false);
+        try {
+            return add(options, content);
         } finally {
-            setClusterPins(false);
+            setClusterPins(true);
         }
     }
 

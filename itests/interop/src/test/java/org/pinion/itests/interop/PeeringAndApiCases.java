@@ -66,6 +66,7 @@ abstract class PeeringAndApiCases {
         String cid =
                 ours.ctl("add", "-Q", "--wait", file.toString()).expectSuccess().strip();
         assertThat(ours.ctl("status", cid).expectSuccess()).contains("PINNED");
+ assertThat(SharedNode.embedded().ctl("pin", "ls").expectSuccess()).doesNotContain(cid);
 
         // The peer's next node could not fetch it.
         ours.ctl("pin", "rm", "--wait", cid).expectSuccess();
@@ -79,7 +80,7 @@ abstract class PeeringAndApiCases {
                 TestPeer node = new TestPeer("node", folder.resolve("node"))) {
             node.init("", json -> rpc(json, port)).start();
             Path file = Files.writeString(folder.resolve("file"), "through the API".repeat(50_000));
-            String cid = node.ctl("add", "-Q", file.toString()).expectSuccess().strip();
+            String cid = node.ctl("add", "-Q", "--no-pin", file.toString()).expectSuccess().strip();
 
             try (ReferencePeer reference = new ReferencePeer(
                     folder.resolve("reference"),
@@ -103,7 +104,7 @@ abstract class PeeringAndApiCases {
                             return status.contains("\"pinned\"") ? "" : status;
                         },
                         reference::log);
-                assertThat(reference.apiPort()).isPositive();
+                assertThat(node.ctl("pin", "ls").expectSuccess()).doesNotContain(cid);
             }
         }
     }

@@ -14,10 +14,12 @@
 package org.pinion.api.kuborpc;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.pins.CallerPart;
+import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
@@ -30,25 +32,34 @@ import org.pinion.spi.config.Secrets;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.pintracker.UnpinRetention;
+import org.pinion.spi.state.PinState;
 
 /**
- * Makes each pin a request in the cluster. The caller has the role {@code own} there, so it sees and ends only its own requests, and the
- * local pins that have not become one.
+ * Makes each pin a request in the cluster. The caller has the role {@code own} there, so it ends only its own requests, and the local pins that
+ * have not become one. As with Kubo beside a cluster, it also sees the cluster's copies.
  */
 final class ClusterPinBackend implements PinBackend {
     /** No local user has a colon in its name. */
     private static final String USER_PREFIX = "kuborpc:";
 
-    private final EmbeddedNode node;
+    private static final Duration POLL = Duration.ofMillis(10);
+ private static final int MAX_POLLS = 200;
+
+ private final EmbeddedNode node;
     private final NodePinBackend local;
     private final CallerPart<Pinset> pinset;
     private final Part<Secrets> identity;
+ private final Part<PinState> cluster;
+ private final Part<UnpinRetention> trash;
 
     ClusterPinBackend(EmbeddedNode node, Parts parts) {
         this.node = node;
-        local = new NodePinBackend(node, parts);
+        local = new NodePinBackend(node, parts, false);
         pinset = new CallerPart<>(parts, Pinset.class);
         identity = parts.of(Secrets.class);
+ cluster = parts.of(PinState.class);
+ trash = parts.of(UnpinRetention.class);
     }
 
     /** The applications of each peer are a separate owner, as those of separate Kubo nodes are. */
@@ -65,6 +76,12 @@ final class ClusterPinBackend implements PinBackend {
         return kind(pin) == IpfsPinStatus.DIRECT && local.recorded(pin.cid(), call) == IpfsPinStatus.RECURSIVE
                 ? CompletableFuture.completedFuture(null)
                 : local.store(pin, call);
+    }
+
+    /** An upload never renames the pin that it equals. */
+    @Override
+    public void pin(Cid root, String name, KuboCall call) {
+        PinBackend.super.pin(root, name(root, call).isEmpty() ? name : "", call);
     }
 
     @Override
@@ -96,6 +113,16 @@ final class ClusterPinBackend implements PinBackend {
             EmbeddedNode.await(requests.unpin(root).toCompletableFuture(), call.deadline());
         }
         local.endLocalPin(root, call);
+        // The tracker follows the pin set within moments, and Kubo's clients expect their next command to find no pin.
+        for (int poll = 0; poll < MAX_POLLS && isLeftOver(root, call); poll++) {
+            if (!Waits.pause(POLL, new CompletableFuture<>())) {
+                return;
+            }
+        }
+    }
+
+    private boolean isLeftOver(Cid root, KuboCall call) {
+        return cluster.get().get(root).isEmpty() && !isTrash(root) && local.recorded(root, call) != IpfsPinStatus.UNPINNED;
     }
 
     private static IpfsPinStatus kind(Pin pin) {
@@ -113,17 +140,24 @@ final class ClusterPinBackend implements PinBackend {
 
     @Override
     public boolean isListed(Cid root, IpfsPinStatus kind, KuboCall call) {
-        return recorded(root, call) == kind;
+        return recorded(root, call) == kind || (!isTrash(root) && local.isListed(root, kind, call));
+ }
+
+ /** The node also pins the trash, which a client that has just unpinned must not find. */
+    private boolean isTrash(Cid root) {
+        UnpinRetention retention = trash.now();
+        return retention != null && cluster.get().get(root).isEmpty() && node.localPins().get(root).isEmpty() && retention.retains(root);
     }
 
     @Override
     public void list(IpfsPinStatus kind, KuboCall call, RootVisitor visitor) throws IOException {
         Pinset requests = requests(call);
         visitor.visitAll(requests.list(null).filter(pin -> kind(pin) == kind).map(Pin::cid));
-        visitor.visitAll(node.localPins()
-                .list()
-                .filter(pin -> kind(pin) == kind && requests.get(pin.cid()).isEmpty())
-                .map(Pin::cid));
+        local.list(kind, call, root -> {
+            if (!isTrash(root) && requests.get(root).filter(pin -> kind(pin) == kind).isEmpty()) {
+                visitor.visit(root);
+            }
+        });
     }
 
     @Override

@@ -41,6 +41,7 @@ import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
@@ -102,6 +103,10 @@ public final class KuboRpcApi implements HttpApi {
     private final UserCommands userCommands;
     private final Downloads downloads;
     private final Dormant<Map<String, Command>> commands;
+    private final ClusterConnectors connectors = new ClusterConnectors();
+
+    /** The commands for pins that cannot be the cluster's. */
+    private final Dormant<Map<String, Command>> localCommands;
 
     /** Checks the section. */
     @Activate
@@ -122,14 +127,13 @@ public final class KuboRpcApi implements HttpApi {
         downloads = new Downloads("api.kuborpc", MAX_RUNNING, executors);
         NodeKeystore keys = new NodeKeystore(folder.own().resolve("ipfs"));
         KeyPublisher publisher = new KeyPublisher(keys, node::ipns, parts, executors);
-        commands = new Dormant<>(() -> declareCommands(section, profile, keys, publisher));
+        boolean pinsInCluster = SectionValues.of(section).flag("cluster_pins");
+        commands = new Dormant<>(() -> declareCommands(section, profile, keys, publisher, pinsInCluster ? new ClusterPinBackend(node, parts) : new NodePinBackend(node, parts, true)));
+        localCommands = pinsInCluster ? new Dormant<>(() -> declareCommands(section, profile, keys, publisher, new NodePinBackend(node, parts, false))) : commands;
     }
 
     private Map<String, Command> declareCommands(
-            Map<String, Object> section, String profile, NodeKeystore keys, KeyPublisher publisher) {
-        PinBackend pins = SectionValues.of(section).flag("cluster_pins")
-                ? new ClusterPinBackend(node, parts)
-                : new NodePinBackend(node, parts);
+            Map<String, Object> section, String profile, NodeKeystore keys, KeyPublisher publisher, PinBackend pins) {
         Map<String, Command> available = new TreeMap<>();
         Stream.of(
                         new NodeCommands(node, parts, section, available).commands(),
@@ -286,7 +290,10 @@ public final class KuboRpcApi implements HttpApi {
         KuboCall call =
                 new KuboCall(download, command.name(), segment == null ? List.of() : List.of(segment), node, executors);
         if (!userCommands.run(call, command.name(), segment)) {
-            command.handler().run(call);
+            ClusterConfig config = parts.of(ClusterConfig.class).now();
+            // A follower cannot change the pin set.
+            boolean isLocal = connectors.hasSent(command.name(), call.exchange().request()) || (config != null && config.settings().followerMode());
+            (isLocal ? localCommands.get().getOrDefault(command.name(), command) : command).handler().run(call);
         }
     }
 

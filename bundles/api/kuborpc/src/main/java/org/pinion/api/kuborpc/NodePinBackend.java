@@ -33,8 +33,11 @@ final class NodePinBackend implements PinBackend {
     private final EmbeddedNode node;
     private final Part<PinState> cluster;
     private final Part<UnpinRetention> trash;
+ private final boolean unpinsCopies;
 
-    NodePinBackend(EmbeddedNode node, Parts parts) {
+    /** {@code unpinsCopies} lets an unpin remove a copy of the cluster, as one in Kubo does. */
+ NodePinBackend(EmbeddedNode node, Parts parts, boolean unpinsCopies) {
+ this.unpinsCopies = unpinsCopies;
         this.node = node;
         cluster = parts.of(PinState.class);
         trash = parts.of(UnpinRetention.class);
@@ -52,7 +55,7 @@ final class NodePinBackend implements PinBackend {
 
     @Override
     public void unpin(Cid root, KuboCall call) {
-        if (!endLocalPin(root, call)) {
+        if (!endLocalPin(root, call) && unpinsCopies) {
             EmbeddedNode.await(node.connector().unpin(root), call.deadline());
         }
     }

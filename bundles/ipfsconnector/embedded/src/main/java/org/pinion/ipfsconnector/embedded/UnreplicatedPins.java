@@ -83,6 +83,6 @@ final class UnreplicatedPins {
         return "this peer has the only copy of " + (count == MAX_COUNTED ? "at least " : "")
                 + ReportTexts.count(count, "pin") + " made through the Kubo RPC API, such as "
                 + example
-                + "; replicate each with \"ipfs-cluster-ctl pin add\", and run \"config set --peer NAME api.kuborpc.cluster_pins true\" for new ones";
+                + "; replicate each with \"ipfs-cluster-ctl pin add\"";
     }
 }
