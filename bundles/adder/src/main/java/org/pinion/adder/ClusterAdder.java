@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -88,7 +89,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     private final Parts parts;
     private final Part<Pinset> pinset;
     private final Part<Members> members;
-    private final Part<PinMerger> merger;
+
     /** For the default replication. */
     private final Part<ClusterConfig> config;
 
@@ -111,7 +112,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         parts = new Parts(context);
         pinset = parts.of(Pinset.class);
         members = parts.of(Members.class);
-        merger = parts.of(PinMerger.class);
+
         config = parts.of(ClusterConfig.class);
         elsewhere = new Elsewhere(parts.of(IpfsBlocks.class), parts.of(IpfsSwarm.class));
         destinations = new Destinations(self, parts, executors);
@@ -135,7 +136,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
 
     @Override
     public Cid add(AddSource source, AddParams params, AddOutput output) throws IOException {
-        return add(source, params, output, pin -> await(pinset.call(cluster -> cluster.pin(pin))));
+        return replacing(result -> {}).add(source, params, output);
     }
 
     @Override
@@ -143,7 +144,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         PinMerge recursive = new PinMerge(merge.cleared(), false);
         return (source, params, output) -> add(source, params, output, pin -> {
             if (pin.type() == PinType.DATA || pin.type() == PinType.META) {
-                if (await(merger.call(cluster -> cluster.merge(pin, recursive))).alreadyPinned()) {
+                if (pin(pin, recursive).alreadyPinned()) {
                     alreadyPinned.accept(pin.cid());
                 }
             } else if (pinset.get().get(pin.cid()).isEmpty()) {
@@ -156,13 +157,15 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     @Override
     public Adder replacing(Consumer<PinMerger.Result> pinned) {
         return (source, params, output) -> add(source, params, output, pin -> {
-            boolean isRoot = pin.type() == PinType.DATA || pin.type() == PinType.META;
-            if (isRoot && pinset.get() instanceof PinReplacer replacer) {
-                pinned.accept(await(replacer.replace(pin)));
-            } else {
-                await(pinset.call(cluster -> cluster.pin(pin)));
+            PinMerger.Result result = pin(pin, null);
+            if (pin.type() == PinType.DATA || pin.type() == PinType.META) {
+                pinned.accept(result);
             }
         });
+    }
+
+    private PinMerger.Result pin(Pin pin, @Nullable PinMerge merge) {
+        return await(pinset.call(cluster -> PinReplacer.upload(cluster, pin, merge)));
     }
 
     @Override

@@ -37,7 +37,7 @@ public final class ReplaceOptions {
         return new ReplaceOptions(query.with("keep", versions), merges, isIncomplete);
     }
 
-    /** Lets empty content replace other content. */
+    /** Lets empty content, or a fraction of the last good version, replace and release that version. */
     public ReplaceOptions allowingEmpty() {
         return new ReplaceOptions(query.with("allow-empty", true), merges, isIncomplete);
     }

@@ -92,8 +92,9 @@ public final class PinDerivation {
             }
         }
         if (operators == null) {
-            // Nobody lifts the placement rules of a name by publishing the same content.
-            wishes.sort(Comparator.comparing(wish -> !hasRules(wish)));
+            // Nobody lifts the placement rules of a name, or blanks the name, by uploading the same content.
+            wishes.sort(Comparator.comparing((PinOptions wish) -> !hasRules(wish))
+                    .thenComparing(wish -> wish.name().isEmpty()));
         }
         return wishes;
     }

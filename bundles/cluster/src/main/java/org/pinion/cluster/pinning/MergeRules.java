@@ -15,15 +15,14 @@ package org.pinion.cluster.pinning;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.placement.PlacementRules;
 
 /** Decides what an existing pin becomes when a request is merged into it. Pure. */
 final class MergeRules {
@@ -46,7 +45,7 @@ final class MergeRules {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     existing.cid() + " is sharded content, whose replication and placement a merge cannot change;"
-                            + " add the content again without merge=true");
+                            + " add the content again without merge=true for more copies, and unpin it first for fewer or other ones");
         }
         // Holders report their copies by creation time, and the copy of a direct pin must not count for a recursive
         // one.
@@ -57,21 +56,18 @@ final class MergeRules {
     /** Whether the holders can stay as they are. A request with allocations has just stored blocks, which need a live holder. */
     static boolean keepsPlacement(Pin request, Pin merged, Pin existing) {
         PinOptions wanted = merged.options();
-        PinOptions stored = existing.options();
         return request.allocations().isEmpty()
                 && wanted.userAllocations().isEmpty()
-                && wanted.replicationMin() == stored.replicationMin()
-                && wanted.replicationMax() == stored.replicationMax()
-                && hasSameRules(wanted, stored);
+                && hasSamePlacement(wanted, existing.options());
+    }
+
+    static boolean hasSamePlacement(PinOptions one, PinOptions other) {
+        return one.replicationMin() == other.replicationMin()
+                && one.replicationMax() == other.replicationMax()
+                && hasSameRules(one, other);
     }
 
     static boolean hasSameRules(PinOptions one, PinOptions other) {
-        return rules(one).equals(rules(other));
-    }
-
-    private static List<Map.Entry<String, String>> rules(PinOptions options) {
-        return options.metadata().entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith(PlacementRules.METADATA_PREFIX))
-                .toList();
+        return UploadTerms.rules(one).equals(UploadTerms.rules(other));
     }
 }

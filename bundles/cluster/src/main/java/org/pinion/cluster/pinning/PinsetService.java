@@ -14,8 +14,10 @@
 package org.pinion.cluster.pinning;
 
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -34,10 +36,12 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.PinWrite;
@@ -104,15 +108,58 @@ public final class PinsetService implements Pinset, PinMerger, PinReplacer, Inli
 
     @Override
     public CompletionStage<Result> replace(Pin pin) {
-        return pins.change(
-                pin.cid(),
-                ownership -> pin(OwnerMarks.strip(pin), ownership).thenApply(written -> {
-                    Pin before = ownership.operators();
-                    Pin after = OwnerMarks.of(written).operators();
-                    return before == null || after == null || before.isExpired(now())
-                            ? new Result(written, ownership.stored() != null)
-                            : Result.replacing(written, before, after);
-                }));
+        return pins.change(pin.cid(), ownership -> reported(ownership, pin(OwnerMarks.strip(pin), ownership)));
+    }
+
+    private CompletionStage<Result> reported(Ownership ownership, CompletionStage<Pin> write) {
+        return write.thenApply(written -> {
+            Pin before = ownership.operators();
+            Pin after = OwnerMarks.of(written).operators();
+            return before == null || after == null || before.isExpired(now())
+                    ? new Result(written, ownership.stored() != null)
+                    : Result.replacing(written, before, after);
+        });
+    }
+
+    @Override
+    public CompletionStage<Result> upload(Pin pin, @Nullable PinMerge merge) {
+        return pins.change(pin.cid(), ownership -> upload(OwnerMarks.strip(pin), merge, ownership));
+    }
+
+    private CompletionStage<Result> upload(Pin pin, @Nullable PinMerge merge, Ownership ownership) {
+        Pin stored = ownership.stored();
+        // The parts of sharded content last as long as their root, whatever expiry they show.
+        boolean isRoot = pin.type() == PinType.DATA || pin.type() == PinType.META;
+        if (stored == null || (isRoot && stored.isExpired(now()))) {
+            return reported(ownership, pin(pin, ownership));
+        }
+        ClusterSettings settings = config.get().settings();
+        Pin own = ownership.operators();
+        PinOptions options;
+        if (own == null || (isRoot && own.isExpired(now()))) {
+            PinOptions shared = inherited(stored).options();
+            options = UploadTerms.beside(
+                    shared, settings.withDefaults(merge == null ? pin.options() : merge.apply(pin.options(), shared)));
+        } else {
+            options = UploadTerms.over(
+                    own.options(),
+                    settings.withDefaults(merge == null ? pin.options() : merge.apply(pin.options(), own.options())));
+        }
+        Pin kept = pin.withOptions(options);
+        if (merge != null) {
+            // The options are complete, but a merge would take "never" for "as before".
+            Set<String> cleared = new HashSet<>(merge.cleared());
+            cleared.add("expire-at");
+            return merge(kept, new PinMerge(cleared, false), ownership);
+        }
+        if (MergeRules.hasSamePlacement(options, settings.withDefaults(pin.options()))) {
+            return reported(ownership, pin(kept, ownership));
+        }
+        // The peers that have got the blocks were chosen for weaker terms, so they must not take the place of the
+        // holders.
+        PinRules.checkSameType(kept, stored);
+        Pin prepared = PinRules.prepare(kept.withAllocations(List.of()), own, settings, now());
+        return reported(ownership, put(ownership, prepared, pin.allocations(), PinWriter.Placing.ALLOCATE));
     }
 
     private CompletionStage<Pin> pin(Pin pin, Ownership ownership) {

@@ -14,15 +14,30 @@
 package org.pinion.spi.cluster;
 
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 
-/** An optional ability of a {@link Pinset}, with its threads and errors: it reports the options that pinning a CID again has replaced. */
+/** An optional ability of a {@link Pinset}, with its threads and errors: it reports the options that pinning a CID again has replaced, and pins uploads. */
 @ProviderType
 public interface PinReplacer {
     /** Pins as {@link Pinset#pin} does. */
     CompletionStage<PinMerger.Result> replace(Pin pin);
+
+    /**
+     * Pins content that the caller has uploaded. An existing pin keeps what {@link UploadTerms} says.
+     *
+     * @param merge fills in the options that the upload leaves empty; null if these stand for the defaults
+     */
+    CompletionStage<PinMerger.Result> upload(Pin pin, @Nullable PinMerge merge);
+
+    /** Pins an upload in any pin set. One without this ability replaces the options of an existing pin. */
+    static CompletionStage<PinMerger.Result> upload(Pinset pins, Pin pin, @Nullable PinMerge merge) {
+        return pins instanceof PinReplacer replacer
+                ? replacer.upload(pin, merge)
+                : pins.pin(pin).thenApply(written -> new PinMerger.Result(written, false));
+    }
 
     /** Pins as {@link Pinset#pinPath} does. */
     CompletionStage<PinMerger.Result> replacePath(String path, PinOptions options);

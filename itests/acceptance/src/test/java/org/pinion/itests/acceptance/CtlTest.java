@@ -145,7 +145,7 @@ class CtlTest {
     }
 
     @Test
-    void addingAgainReportsTheReplacedOptionsUnlessItMerges() throws IOException {
+    void addingAgainKeepsTheOptionsAndPinningAgainReportsTheReplacedOnes() throws IOException {
         String file = Files.writeString(folder.resolve("again.txt"), "again").toString();
         String cid = peer.ctl("add", "-Q", "--rmin=1", "--name=again", "--metadata=a=1", "--require=peer=peer", file)
                 .expectSuccess()
@@ -154,7 +154,9 @@ class CtlTest {
                 .isEqualTo(new Program.Result(0, cid + "\n", ""));
         peer.ctl("pin", "set", "--rmax=2", "--clear=metadata.a", "again").expectSuccess();
 
-        Program.Result plain = peer.ctl("add", "-Q", file);
+        assertThat(peer.ctl("add", "-Q", "--name=other", file).err()).contains("keeps the name \"again\"");
+
+        Program.Result plain = peer.ctl("pin", "add", "-q", cid);
         assertThat(plain.expectSuccess()).isEqualTo(cid + "\n");
         assertThat(plain.err())
                 .contains("name: again", "metadata: b=2", "replication: 1 to 2", "require: peer=")

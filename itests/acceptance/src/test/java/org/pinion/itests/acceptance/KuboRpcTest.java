@@ -167,27 +167,27 @@ class KuboRpcTest {
     @Test
     void anUnpinEndsOnlyTheApplicationsRequest() throws Exception {
         String earlier = addLocally("", "pinned by an earlier release");
-            String own = add("pin-name=mine", "the application's");
-            String shared = add("wrap-with-directory=true", "also the operator's");
-            String block = JSON.readTree(
-                            upload("block/put?pin=true", new byte[] {1}).body())
-                    .path("Key")
-                    .asText();
-            assertThat(peer.get("/allocations").body())
-                    .contains(own, "mine", shared, block)
-                    .doesNotContain(earlier);
-            assertThat(peer.get("/owners/" + own).body()).contains("kuborpc:" + peer.id());
-            assertThat(call("pin/ls?names=true")).contains(own, "mine", shared, earlier);
-            assertThat(peer.post("/pins/" + shared).status()).isEqualTo(200);
+        String own = add("pin-name=mine", "the application's");
+        String shared = add("wrap-with-directory=true", "also the operator's");
+        String block = JSON.readTree(
+                        upload("block/put?pin=true", new byte[] {1}).body())
+                .path("Key")
+                .asText();
+        assertThat(peer.get("/allocations").body())
+                .contains(own, "mine", shared, block)
+                .doesNotContain(earlier);
+        assertThat(peer.get("/owners/" + own).body()).contains("kuborpc:" + peer.id());
+        assertThat(call("pin/ls?names=true")).contains(own, "mine", shared, earlier);
+        assertThat(peer.post("/pins/" + shared).status()).isEqualTo(200);
 
-            call("pin/rm?arg=" + own + "&arg=" + shared + "&arg=" + earlier);
-            assertThat(text(post("pin/rm?arg=" + shared, new byte[0]))).contains("not pinned");
-            assertThat(call("pin/ls")).contains(shared).doesNotContain(own, earlier);
-            assertThat(get("/ipfs/" + own).statusCode()).isEqualTo(404);
-            call("pin/add?recursive=false&arg=" + shared);
-            call("repo/gc");
-            assertThat(call("cat?offline=true&arg=" + shared + "/a.txt")).isEqualTo("also the operator's");
-        }
+        call("pin/rm?arg=" + own + "&arg=" + shared + "&arg=" + earlier);
+        assertThat(text(post("pin/rm?arg=" + shared, new byte[0]))).contains("not pinned");
+        assertThat(call("pin/ls")).contains(shared).doesNotContain(own, earlier);
+        assertThat(get("/ipfs/" + own).statusCode()).isEqualTo(404);
+        call("pin/add?recursive=false&arg=" + shared);
+        call("repo/gc");
+        assertThat(call("cat?offline=true&arg=" + shared + "/a.txt")).isEqualTo("also the operator's");
+    }
 
     @Test
     void thePinsOfClusterPeersThatUseTheNodeStayOnIt() throws Exception {
@@ -205,7 +205,8 @@ class KuboRpcTest {
             post("pin/rm?arg=" + cid + "&arg=" + program, new byte[0], connector);
             assertThat(call("pin/ls?type=recursive")).doesNotContain(cid);
             assertThat(peer.get("/allocations/" + program).status()).isEqualTo(200);
-            assertThat(text(post("pin/ls?type=recursive", new byte[0], connector))).contains(program);
+            assertThat(text(post("pin/ls?type=recursive", new byte[0], connector)))
+                    .contains(program);
         }
     }
 

@@ -31,7 +31,9 @@ class LostPinTest {
     void itsStatusSaysSoAndRecoveringPinsItAgain(SinglePeer single) throws Exception {
         int rpc = TestPeer.freePort();
         TestPeer peer = single.reset(json -> {
-            json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc).put("cluster_pins", false);
+            json.withObject("/api/kuborpc")
+                    .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc)
+                    .put("cluster_pins", false);
             json.withObject("/cluster").put("pin_recover_interval", "12m");
         });
         peer.ctl("pin", "add", "--wait", CID).expectSuccess();

@@ -65,7 +65,7 @@ class MovingContentTest {
         }
         cluster.reconfigure(json -> {
             ForwardingScenario.keepMetrics(json);
- json.withObject("/api/kuborpc").put("cluster_pins", false);
+            json.withObject("/api/kuborpc").put("cluster_pins", false);
             json.withObject("/maintenance/repair").put("grace_period", "0s");
         });
     }

@@ -85,7 +85,9 @@ final class FetchBench {
                 KuboNode second = kubo(binary.get(), "second").awaitReady();
                 KuboNode other = kubo(binary.get(), "other").awaitReady();
                 TestPeer peer = new TestPeer("fetch", folder.resolve("ours")).initUnhurried("", json -> {
-                    json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc).put("cluster_pins", false);
+                    json.withObject("/api/kuborpc")
+                            .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpc)
+                            .put("cluster_pins", false);
                     json.withArray("/ipfs_connector/embedded/listen_multiaddresses")
                             .add(Transport.QUIC.address());
                 })) {

@@ -68,7 +68,9 @@ final class GcBench {
                 System.getProperty("gc.blocks", "50000,500000,5000000").split(",", -1)) {
             try (TestPeer peer = new TestPeer("gc", folder.resolve(size))) {
                 peer.initUnhurried(TestCluster.SECRET, json -> {
-                    json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort).put("cluster_pins", false);
+                    json.withObject("/api/kuborpc")
+                            .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort)
+                            .put("cluster_pins", false);
                     json.withObject("/ipfs_connector/embedded").put("storage_gc_watermark", 0);
                     json.withObject("/maintenance/trash").put("retention", "0s");
                 });

@@ -66,7 +66,7 @@ abstract class PeeringAndApiCases {
         String cid =
                 ours.ctl("add", "-Q", "--wait", file.toString()).expectSuccess().strip();
         assertThat(ours.ctl("status", cid).expectSuccess()).contains("PINNED");
- assertThat(SharedNode.embedded().ctl("pin", "ls").expectSuccess()).doesNotContain(cid);
+        assertThat(SharedNode.embedded().ctl("pin", "ls").expectSuccess()).doesNotContain(cid);
 
         // The peer's next node could not fetch it.
         ours.ctl("pin", "rm", "--wait", cid).expectSuccess();
@@ -80,7 +80,9 @@ abstract class PeeringAndApiCases {
                 TestPeer node = new TestPeer("node", folder.resolve("node"))) {
             node.init("", json -> rpc(json, port)).start();
             Path file = Files.writeString(folder.resolve("file"), "through the API".repeat(50_000));
-            String cid = node.ctl("add", "-Q", "--no-pin", file.toString()).expectSuccess().strip();
+            String cid = node.ctl("add", "-Q", "--no-pin", file.toString())
+                    .expectSuccess()
+                    .strip();
 
             try (ReferencePeer reference = new ReferencePeer(
                     folder.resolve("reference"),

@@ -195,7 +195,11 @@ public final class RunningNode implements BeforeAllCallback, AfterAllCallback {
         publish(services, NameResolver.class);
         publish(services, IpnsRouting.class);
         references.add(construct("org.pinion.api.server.SectionReader", Map.of()));
-        rpcPort = serve("org.pinion.api.kuborpc.KuboRpcApi", "api.kuborpc", "listen.multiaddress", Map.of("cluster.pins", false));
+        rpcPort = serve(
+                "org.pinion.api.kuborpc.KuboRpcApi",
+                "api.kuborpc",
+                "listen.multiaddress",
+                Map.of("cluster.pins", false));
         if (withGateway) {
             gatewayPort = openGateway(Map.of());
         }

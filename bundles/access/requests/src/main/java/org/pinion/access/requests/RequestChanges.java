@@ -34,6 +34,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
@@ -81,8 +82,13 @@ final class RequestChanges {
      * @param merge how to merge it into the user's request for the CID; null to replace that
      * @param bytes its size if an add has measured it, or else {@link Request#UNKNOWN}
      * @param parts the shards and the cluster DAG of a sharded add
+     * @param isUpload whether the user has named content and not a pin, so that {@link UploadTerms} apply
      */
-    record Wish(Pin pin, @Nullable PinMerge merge, long bytes, List<Pin> parts) {
+    record Wish(Pin pin, @Nullable PinMerge merge, long bytes, List<Pin> parts, boolean isUpload) {
+        Wish(Pin pin, @Nullable PinMerge merge, long bytes, List<Pin> parts) {
+            this(pin, merge, bytes, parts, false);
+        }
+
         Wish(Pin pin, @Nullable PinMerge merge) {
             this(pin, merge, Request.UNKNOWN, List.of());
         }
@@ -279,8 +285,9 @@ final class RequestChanges {
         PinOptions old = last == null || last.pin().isExpired(clock.instant())
                 ? null
                 : last.pin().options();
-        PinOptions options =
+        PinOptions asked =
                 config.get().settings().withDefaults(old == null || merge == null ? given : merge.apply(given, old));
+        PinOptions options = old != null && wish.isUpload() ? UploadTerms.over(old, asked) : asked;
         PinTerms terms = PinTerms.of(options);
         Instant end = terms.end();
         if (end != null && !end.isAfter(clock.instant())) {

@@ -205,8 +205,8 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
                 return;
             }
             stopCounting(); // the request counts the bytes from here on
-            pinned.accept(
-                    sources.changes().pin(caller, new RequestChanges.Wish(pin, merge, bytes, List.copyOf(parts))));
+            pinned.accept(sources.changes()
+                    .pin(caller, new RequestChanges.Wish(pin, merge, bytes, List.copyOf(parts), true)));
             parts.clear();
             if (bytes < 0) {
                 awaitAdmission(pin.cid());

@@ -77,6 +77,13 @@ final class UserPinset implements Pinset, PinMerger, PinReplacer, InlineCapable 
     }
 
     @Override
+    public CompletionStage<Result> upload(Pin pin, @Nullable PinMerge merge) {
+        return changes.start(
+                permit,
+                () -> changes.pin(caller, new RequestChanges.Wish(pin, merge, Request.UNKNOWN, List.of(), true)));
+    }
+
+    @Override
     public CompletionStage<Result> replacePath(String path, PinOptions options) {
         return resolved(path, cid -> replace(Pin.of(cid, options)));
     }

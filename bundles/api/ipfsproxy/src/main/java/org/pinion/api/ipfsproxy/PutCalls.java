@@ -40,6 +40,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Parts;
@@ -146,8 +147,9 @@ final class PutCalls {
                 Stored stored = Stored.read(parser, key);
                 exchange.auditTarget(stored.cid().toString());
                 try {
-                    KuboReplies.await(
-                            pinset.call(exchange.caller(), pins -> pins.pin(Pin.of(stored.cid(), PinOptions.NONE))));
+                    KuboReplies.await(pinset.call(
+                            exchange.caller(),
+                            pins -> PinReplacer.upload(pins, Pin.of(stored.cid(), PinOptions.NONE), null)));
                 } catch (ClusterException e) {
                     failures.add(e.getMessage());
                 }

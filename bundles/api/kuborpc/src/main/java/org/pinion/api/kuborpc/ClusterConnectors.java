@@ -36,7 +36,9 @@ final class ClusterConnectors {
         }
         // So may any program in Go, but only a peer polls the free space and watches its pins in these ways.
         if ((command.equals("repo/stat") && request.parameter("size-only").equals("true"))
-                || (command.equals("pin/add") && request.parameter("progress").equals("true") && request.query().containsKey("recursive"))) {
+                || (command.equals("pin/add")
+                        && request.parameter("progress").equals("true")
+                        && request.query().containsKey("recursive"))) {
             hasSeenGoPeer = true;
         }
         return hasSeenGoPeer;

@@ -44,22 +44,22 @@ final class ClusterPinBackend implements PinBackend {
     private static final String USER_PREFIX = "kuborpc:";
 
     private static final Duration POLL = Duration.ofMillis(10);
- private static final int MAX_POLLS = 200;
+    private static final int MAX_POLLS = 200;
 
- private final EmbeddedNode node;
+    private final EmbeddedNode node;
     private final NodePinBackend local;
     private final CallerPart<Pinset> pinset;
     private final Part<Secrets> identity;
- private final Part<PinState> cluster;
- private final Part<UnpinRetention> trash;
+    private final Part<PinState> cluster;
+    private final Part<UnpinRetention> trash;
 
     ClusterPinBackend(EmbeddedNode node, Parts parts) {
         this.node = node;
         local = new NodePinBackend(node, parts, false);
         pinset = new CallerPart<>(parts, Pinset.class);
         identity = parts.of(Secrets.class);
- cluster = parts.of(PinState.class);
- trash = parts.of(UnpinRetention.class);
+        cluster = parts.of(PinState.class);
+        trash = parts.of(UnpinRetention.class);
     }
 
     /** The applications of each peer are a separate owner, as those of separate Kubo nodes are. */
@@ -122,7 +122,9 @@ final class ClusterPinBackend implements PinBackend {
     }
 
     private boolean isLeftOver(Cid root, KuboCall call) {
-        return cluster.get().get(root).isEmpty() && !isTrash(root) && local.recorded(root, call) != IpfsPinStatus.UNPINNED;
+        return cluster.get().get(root).isEmpty()
+                && !isTrash(root)
+                && local.recorded(root, call) != IpfsPinStatus.UNPINNED;
     }
 
     private static IpfsPinStatus kind(Pin pin) {
@@ -141,12 +143,15 @@ final class ClusterPinBackend implements PinBackend {
     @Override
     public boolean isListed(Cid root, IpfsPinStatus kind, KuboCall call) {
         return recorded(root, call) == kind || (!isTrash(root) && local.isListed(root, kind, call));
- }
+    }
 
- /** The node also pins the trash, which a client that has just unpinned must not find. */
+    /** The node also pins the trash, which a client that has just unpinned must not find. */
     private boolean isTrash(Cid root) {
         UnpinRetention retention = trash.now();
-        return retention != null && cluster.get().get(root).isEmpty() && node.localPins().get(root).isEmpty() && retention.retains(root);
+        return retention != null
+                && cluster.get().get(root).isEmpty()
+                && node.localPins().get(root).isEmpty()
+                && retention.retains(root);
     }
 
     @Override
@@ -154,7 +159,8 @@ final class ClusterPinBackend implements PinBackend {
         Pinset requests = requests(call);
         visitor.visitAll(requests.list(null).filter(pin -> kind(pin) == kind).map(Pin::cid));
         local.list(kind, call, root -> {
-            if (!isTrash(root) && requests.get(root).filter(pin -> kind(pin) == kind).isEmpty()) {
+            if (!isTrash(root)
+                    && requests.get(root).filter(pin -> kind(pin) == kind).isEmpty()) {
                 visitor.visit(root);
             }
         });

@@ -128,8 +128,16 @@ public final class KuboRpcApi implements HttpApi {
         NodeKeystore keys = new NodeKeystore(folder.own().resolve("ipfs"));
         KeyPublisher publisher = new KeyPublisher(keys, node::ipns, parts, executors);
         boolean pinsInCluster = SectionValues.of(section).flag("cluster_pins");
-        commands = new Dormant<>(() -> declareCommands(section, profile, keys, publisher, pinsInCluster ? new ClusterPinBackend(node, parts) : new NodePinBackend(node, parts, true)));
-        localCommands = pinsInCluster ? new Dormant<>(() -> declareCommands(section, profile, keys, publisher, new NodePinBackend(node, parts, false))) : commands;
+        commands = new Dormant<>(() -> declareCommands(
+                section,
+                profile,
+                keys,
+                publisher,
+                pinsInCluster ? new ClusterPinBackend(node, parts) : new NodePinBackend(node, parts, true)));
+        localCommands = pinsInCluster
+                ? new Dormant<>(() ->
+                        declareCommands(section, profile, keys, publisher, new NodePinBackend(node, parts, false)))
+                : commands;
     }
 
     private Map<String, Command> declareCommands(
@@ -292,8 +300,11 @@ public final class KuboRpcApi implements HttpApi {
         if (!userCommands.run(call, command.name(), segment)) {
             ClusterConfig config = parts.of(ClusterConfig.class).now();
             // A follower cannot change the pin set.
-            boolean isLocal = connectors.hasSent(command.name(), call.exchange().request()) || (config != null && config.settings().followerMode());
-            (isLocal ? localCommands.get().getOrDefault(command.name(), command) : command).handler().run(call);
+            boolean isLocal = connectors.hasSent(command.name(), call.exchange().request())
+                    || (config != null && config.settings().followerMode());
+            (isLocal ? localCommands.get().getOrDefault(command.name(), command) : command)
+                    .handler()
+                    .run(call);
         }
     }
 

@@ -33,11 +33,11 @@ final class NodePinBackend implements PinBackend {
     private final EmbeddedNode node;
     private final Part<PinState> cluster;
     private final Part<UnpinRetention> trash;
- private final boolean unpinsCopies;
+    private final boolean unpinsCopies;
 
     /** {@code unpinsCopies} lets an unpin remove a copy of the cluster, as one in Kubo does. */
- NodePinBackend(EmbeddedNode node, Parts parts, boolean unpinsCopies) {
- this.unpinsCopies = unpinsCopies;
+    NodePinBackend(EmbeddedNode node, Parts parts, boolean unpinsCopies) {
+        this.unpinsCopies = unpinsCopies;
         this.node = node;
         cluster = parts.of(PinState.class);
         trash = parts.of(UnpinRetention.class);

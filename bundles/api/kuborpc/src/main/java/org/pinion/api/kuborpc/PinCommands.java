@@ -246,7 +246,8 @@ final class PinCommands {
                 throw new KuboApiException("'from' cid was not recursively pinned already");
             }
             if (!from.equals(to)) {
-                if (pins.recorded(to, call) == IpfsPinStatus.RECURSIVE && pins.isListed(to, IpfsPinStatus.RECURSIVE, call)) {
+                if (pins.recorded(to, call) == IpfsPinStatus.RECURSIVE
+                        && pins.isListed(to, IpfsPinStatus.RECURSIVE, call)) {
                     throw new KuboApiException("'to' cid was already recursively pinned");
                 }
                 checkOffline(to, true, call);

@@ -202,7 +202,8 @@ final class PinListing {
     /** The pins that the index names for a block, or all pins if it cannot tell. */
     private Cursor<Cid> candidates(Cid block, KuboCall call) {
         Predicate<Cid> isAbove = root -> !root.equals(block)
- && (pins.recorded(root, call) == IpfsPinStatus.RECURSIVE || pins.isListed(root, IpfsPinStatus.RECURSIVE, call));
+                && (pins.recorded(root, call) == IpfsPinStatus.RECURSIVE
+                        || pins.isListed(root, IpfsPinStatus.RECURSIVE, call));
         if (block.multihash().code() != Multihash.IDENTITY) {
             List<Cid> found = new ArrayList<>();
             try {

@@ -56,7 +56,7 @@ final class VersionedAdd implements ContentAdds.SwitchListener {
             Parameter.query(
                     "allow-empty",
                     ApiSchema.BOOLEAN,
-                    "With replace, lets empty content replace other content (Pinion)"),
+                    "With replace, lets empty or much smaller content release the last good version (Pinion)"),
             Parameter.query(
                     "incomplete",
                     ApiSchema.BOOLEAN,

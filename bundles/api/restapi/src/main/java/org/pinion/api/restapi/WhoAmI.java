@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.users.CallerIdentity;
 import org.pinion.spi.access.Caller;
@@ -28,6 +29,7 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.names.ObjectNames;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.toolkit.internal.SelfService;
 
 /** The endpoint that tells callers how the peer has identified them. */
@@ -47,10 +49,12 @@ final class WhoAmI {
                 .jsonOf((parts, call) -> describe(
                         call.exchange().caller(),
                         SelfService.of(parts),
-                        parts.of(ObjectNames.class).now() != null)));
+                        parts.of(ObjectNames.class).now() != null,
+                        parts.of(LocalPrivacy.class).now())));
     }
 
-    private static CallerIdentity describe(Caller caller, SelfService allowed, boolean hasBuckets) {
+    private static CallerIdentity describe(
+            Caller caller, SelfService allowed, boolean hasBuckets, @Nullable LocalPrivacy privacy) {
         List<String> may = new ArrayList<>();
         if (allowed.letsCreateTokens(caller)) {
             may.add("tokens");
@@ -71,6 +75,7 @@ final class WhoAmI {
                 caller.credential(),
                 caller.seesAllPins(),
                 new TreeMap<>(CredentialTerms.otherAttributes(caller)),
-                may);
+                may,
+                privacy == null ? null : !privacy.ofContent().isPublic());
     }
 }

@@ -51,13 +51,16 @@ final class AddCommand {
             Of files and directories of 4 MiB or more, only the blocks that the cluster lacks are sent, and a broken \
             upload resumes.
             With --replace, the content becomes the new version of your --name once it is stored, and the name releases the versions \
-            beyond --keep. Content that has another name or owner stays pinned. "versions ls" lists the versions.
+            beyond --keep. Content that has another name or owner stays pinned. "versions ls" lists the versions. \
+            Content that has shrunk to less than a quarter does not release the last good version. In a private cluster, hidden \
+            files are included unless --hidden=false.
 
             With --format car, a CAR file with a single root is imported, and the options about blocks have no effect.
             If a CAR is split into parts, add them with --no-pin, and within an hour the part with the root without it.
             With --local, the command waits only for the contacted peer, which is faster; the others fetch what they lack \
             when they pin.
-            Adding content again replaces the options of its pin, unless --merge is given.
+            If the content is pinned already, that pin keeps its name and placement rules, and never gets fewer copies or an earlier expiry; \
+            "pin set" changes these.
             """;
 
     private final CommandRun call;
@@ -137,7 +140,9 @@ final class AddCommand {
         if (content == null || root == null) {
             return;
         }
-        PinEdits.warn(call, root, replaced);
+        if (!params.noPin()) {
+            KeptOptions.report(call, root, params.pin(), replaced);
+        }
         if (version != null) {
             call.note(version.message());
         } else if (call.flag("wait") && !params.noPin()) {
@@ -158,9 +163,10 @@ final class AddCommand {
 
     /** Returns the replaced options. */
     private Map<String, String> send(List<String> paths, AddParams params) throws IOException {
-        FileSelection selection = FileChoices.read(call, params);
+        boolean includesHidden = ReplaceFlags.includesHidden(call, replacing != null);
+        FileSelection selection = FileChoices.read(call, params, includesHidden);
         List<Path> local = FileSource.local(paths);
-        long bytes = FileChoices.survey(call, local, selection);
+        long bytes = FileChoices.survey(call, local, selection, includesHidden);
         boolean shown = call.flag("progress") || (around.shown() && !quiet && !quieter);
         UploadDisplay display = new UploadDisplay(call, shown, local.size() == paths.size() ? bytes : -1);
         progress = display;

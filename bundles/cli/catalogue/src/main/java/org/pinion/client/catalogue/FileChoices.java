@@ -42,12 +42,12 @@ final class FileChoices {
                 Option.text("", "the file name of standard input", "stdin-name"));
     }
 
-    static FileSelection read(CommandRun call, AddParams params) {
+    static FileSelection read(CommandRun call, AddParams params, boolean includesHidden) {
         IgnoreRules rules = ignoreRules(call);
         FileSelection.Links named =
                 call.flag("dereference-args") ? FileSelection.Links.NAMED : FileSelection.Links.NONE;
         return new FileSelection(
-                FileTree.selecting(params.hidden()).and(name -> !rules.ignores(name)),
+                FileTree.selecting(includesHidden).and(name -> !rules.ignores(name)),
                 call.flag("dereference-symlinks") ? FileSelection.Links.ALL : named,
                 params.attributes().preserveMode() || params.attributes().preserveMtime(),
                 call.surroundings().pipes(),
@@ -99,12 +99,12 @@ final class FileChoices {
     }
 
     /** Fails if an entry cannot be added, says what is left out, and returns the bytes of all files. */
-    static long survey(CommandRun call, List<Path> paths, FileSelection selection) {
+    static long survey(CommandRun call, List<Path> paths, FileSelection selection, boolean includesHidden) {
         FolderSurvey survey = FolderSurvey.of(paths, selection);
         survey.requireAddable(call, "; --ignore NAME leaves an entry out, and --live every one that cannot be read");
         if (!survey.leftOut().isEmpty()) {
             call.note("left out: " + survey.leftOut()
-                    + (call.flag("hidden") ? "" : "; --hidden adds the names that begin with a dot"));
+                    + (includesHidden ? "" : "; --hidden adds the names that begin with a dot"));
         }
         if (!survey.links().isEmpty()) {
             call.note("stored as a link, without the content of its target: " + survey.links()

@@ -28,7 +28,8 @@ final class ReplaceFlags {
                     "make the content the new version of your --name once it is stored, and release the old one",
                     "replace"),
             Option.number("0", "with --replace, how many versions stay pinned; 1 at first, and then as before", "keep"),
-            Option.flag("with --replace, let empty content replace other content", "allow-empty"));
+            Option.flag(
+                    "with --replace, let empty or much smaller content release the last good version", "allow-empty"));
 
     private static final int NOT_IMPLEMENTED = 501;
 
@@ -69,6 +70,13 @@ final class ReplaceFlags {
             }
             return false;
         }
+    }
+
+    /** Whether hidden files are added. A backup needs them, but must not publish keys and passwords unasked. */
+    static boolean includesHidden(CommandRun call, boolean replaces) {
+        return call.given("hidden") || !replaces
+                ? call.flag("hidden")
+                : Boolean.TRUE.equals(PinEdits.client(call).client().whoAmI().privateCluster());
     }
 
     /** Whether a failure says that the peer has no versions. */

@@ -35,5 +35,9 @@ public record CallerIdentity(
                 value = "Which of tokens, restore, restore-objects and publish the caller is allowed",
                 optional = true)
         @Nullable
-        List<String> may)
+        List<String> may,
+
+        @DocumentField(value = "Whether the cluster keeps its content from the public IPFS network", optional = true)
+        @Nullable
+        Boolean privateCluster)
         implements Document {}

@@ -28,6 +28,7 @@ import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.cluster.PinMerge;
+import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.internal.QuotaAwareTarget;
 import org.pinion.toolkit.internal.VersionedAdder;
@@ -126,18 +127,19 @@ final class VersionUpload implements QuotaAwareTarget {
                             + " can only be pinned directly; add it without replace");
         }
         hasRoot = true;
-        replacement.beginUploaded(pin.withOptions(module.terms().check(caller, merged(pin))), !hasData, bytes);
+        replacement.beginUploaded(pin.withOptions(terms(pin)), !hasData, bytes);
         replacement.claim(pin.withOptions(module.terms().check(caller, pin.options())));
     }
 
-    private PinOptions merged(Pin pin) {
-        PinMerge rule = merge;
-        return rule == null
-                ? pin.options()
-                : replacement.present().stream()
-                        .filter(earlier -> earlier.cid().equals(pin.cid()) && !earlier.isExpired(module.now()))
-                        .findFirst()
-                        .map(earlier -> rule.apply(pin.options(), earlier.options()))
-                        .orElse(pin.options());
+    /** The new version takes the place of one that has its content. */
+    private PinOptions terms(Pin pin) {
+        PinOptions earlier = replacement.present().stream()
+                .filter(kept -> kept.cid().equals(pin.cid()) && !kept.isExpired(module.now()))
+                .map(Pin::options)
+                .findFirst()
+                .orElse(null);
+        PinOptions asked = module.terms()
+                .check(caller, earlier == null || merge == null ? pin.options() : merge.apply(pin.options(), earlier));
+        return earlier == null ? asked : UploadTerms.over(earlier, asked);
     }
 }

@@ -29,7 +29,9 @@ final class PinionInCrowd extends CrowdNode {
     PinionInCrowd(Path folder, NodeSetup setup) {
         // With the usual intervals, the cluster does not unpin what a scenario pins at the node.
         peer = new TestPeer("crowd", folder).initUnhurried(TestCluster.SECRET, json -> {
-            json.withObject("/api/kuborpc").put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort).put("cluster_pins", false);
+            json.withObject("/api/kuborpc")
+                    .put("listen_multiaddress", "/ip4/127.0.0.1/tcp/" + rpcPort)
+                    .put("cluster_pins", false);
             ObjectNode node = json.withObject("/ipfs_connector/embedded").put("port_mapping", false);
             putTexts(
                     node,

@@ -79,7 +79,7 @@ public final class ContentAdds {
         var unused = adder.get(caller);
     }
 
-    /** Makes the caller an owner, whose earlier options for the same content are replaced. */
+    /** Makes the caller an owner. An earlier pin of the same content keeps what {@link org.pinion.spi.cluster.UploadTerms} says. */
     public Cid pin(Upload upload) throws IOException {
         return run(adder.get(upload.caller), upload);
     }

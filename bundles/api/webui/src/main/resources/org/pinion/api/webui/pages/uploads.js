@@ -44,13 +44,15 @@ let lastWait = Promise.resolve();
 addEventListener('beforeunload', (event) => running && event.preventDefault());
 
 /**
- * Adds files to the cluster. Content that is pinned already keeps every option that is not given.
+ * Adds files to the cluster. A pin that has this content keeps its name and placement, and lasts at least as long as before.
  * @param {Files} files
  * @param {Record<string, string>} options
  */
 export function upload(files, options) {
   addJob(files, async (job, signal) => {
-    const url = address(`add?${mergeParameters(options)}`, {'cid-version': 1, 'stream-channels': 'false', 'wrap-with-directory': files.wraps});
+    // Without an expiry the files are to stay, also if a pin that expires has their content.
+    const terms = mergeParameters(options['expire-in'] ? options : {...options, 'expire-at': ''});
+    const url = address(`add?${terms}`, {'cid-version': 1, 'stream-channels': 'false', 'wrap-with-directory': files.wraps});
     const root = (await sendFiles(url, files.files, job, signal)).at(-1);
     const remark = await nameAfterFile(files, options, root).catch((error) => `Pinned, but its name was not stored: ${error.message}`);
     const copies = h('span', null, 'Waiting for the copies…');
@@ -170,19 +172,19 @@ function hideIfDone() {
 }
 
 /**
- * Gives the pin the file's name unless it has one. The upload cannot carry that name, because it would replace the name of
- * content that is pinned already.
+ * Gives the pin the file's name unless it has one. The upload cannot carry that name, because it would hide the name that
+ * another owner has given to the same content.
  * @param {Files} files
  * @param {Record<string, string>} options
  * @param {{cid: string, already_pinned?: boolean}} root
  * @returns {Promise<string>} what the user should know; empty if nothing
  */
 async function nameAfterFile(files, options, {cid, already_pinned: wasPinned}) {
-  const name = options.name || (wasPinned && (await get(`allocations/${cid}`)).name);
+  const name = wasPinned ? (await get(`allocations/${cid}`)).name : options.name;
   if (!name) {
     await mergePin(cid, {name: files.name});
   }
-  return wasPinned ? `Already pinned${options.name || !name ? '' : ` as “${name}”`}; what you left empty has kept its value.` : '';
+  return wasPinned ? `Already pinned${name ? ` as “${name}”` : ''}. That pin keeps its name, and neither expires earlier nor has fewer copies.` : '';
 }
 
 /**
