@@ -10,8 +10,8 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# Three peers, each with its IPFS node inside, that find each other on this network:
-#   export CLUSTER_PRIVATE=true CLUSTER_SECRET=$(openssl rand -hex 32) CLUSTER_USERS_INITIALTOKEN=$(openssl rand -hex 32)
+# A private cluster of three peers, each with its IPFS node inside, that find each other on this network:
+#   export CLUSTER_SECRET=$(openssl rand -hex 32) CLUSTER_USERS_INITIALTOKEN=$(openssl rand -hex 32)
 #   docker compose -f etc/deploy/docker/compose.yaml up -d
 #   docker compose -f etc/deploy/docker/compose.yaml exec cluster0 ipfs-cluster-ctl peers ls
 x-peer: &peer
@@ -29,9 +29,9 @@ x-peer: &peer
 
 x-settings: &settings
   IPFS_CLUSTER_IPFS: embedded
-  # Passed on only if it is set, so that an existing cluster stays as it is.
-  CLUSTER_PRIVATE:
-  # auto: the public IPFS network is asked for content, and told what the peers have
+  # false: the peers give their content to every IPFS node that connects
+  CLUSTER_PRIVATE: ${CLUSTER_PRIVATE:-true}
+  # auto, in a public cluster: the public IPFS network is asked for content, and told what the peers have
   CLUSTER_EMBEDDED_ROUTING: none
   # the router of these networks is this machine, which lets in what "ports" says
   CLUSTER_PORTMAPPING: "false"

@@ -77,6 +77,16 @@ if ! [ -w "$folder" ]; then
     exit 1
 fi
 
+# A template leaves the variable empty if its value is missing, and that would open the cluster to anybody.
+if [ "${CLUSTER_SECRET-unset}" = "" ]; then
+    unset CLUSTER_SECRET
+    if ! [ -e "$folder/service.json" ] && [ -z "${CLUSTER_INVITATION:-}" ]; then
+        echo "CLUSTER_SECRET is empty, so anybody could join. Set it to the output of \"openssl rand -hex 32\" on all peers." \
+            "For a cluster without a secret, leave it out and set IPFS_CLUSTER_INIT_ENV=CLUSTER_SECRET= instead." >&2
+        exit 1
+    fi
+fi
+
 read -ra init_env <<<"${IPFS_CLUSTER_INIT_ENV:-}"
 # Standard output is for the command: `docker run IMAGE state export >FILE` has pins only.
 {

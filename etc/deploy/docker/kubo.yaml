@@ -13,6 +13,11 @@
 # Kubo nodes for the peers of compose.yaml, in place of those inside:
 #   docker compose -f etc/deploy/docker/compose.yaml -f etc/deploy/docker/kubo.yaml up -d
 # They do without Kubo's profile "server", which blocks the private addresses at which they reach each other.
+x-public: &public
+  IPFS_CLUSTER_IPFS: kubo
+  # Kubo joins the public IPFS network. If true is asked for, the peers refuse to start.
+  CLUSTER_PRIVATE: ${CLUSTER_PRIVATE:-false}
+
 x-kubo: &kubo
   image: ipfs/kubo:v0.43.1
   restart: unless-stopped
@@ -20,15 +25,15 @@ x-kubo: &kubo
 services:
   cluster0:
     environment:
-      IPFS_CLUSTER_IPFS: kubo
+      <<: *public
       CLUSTER_IPFSHTTP_NODEMULTIADDRESS: /dns4/ipfs0/tcp/5001
   cluster1:
     environment:
-      IPFS_CLUSTER_IPFS: kubo
+      <<: *public
       CLUSTER_IPFSHTTP_NODEMULTIADDRESS: /dns4/ipfs1/tcp/5001
   cluster2:
     environment:
-      IPFS_CLUSTER_IPFS: kubo
+      <<: *public
       CLUSTER_IPFSHTTP_NODEMULTIADDRESS: /dns4/ipfs2/tcp/5001
   ipfs0:
     <<: *kubo

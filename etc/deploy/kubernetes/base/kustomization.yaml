@@ -10,7 +10,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# A cluster of three peers with their IPFS nodes inside. docs/deploy/containers.md says how to make secret.env.
+# A private cluster of three peers with their IPFS nodes inside. docs/deploy/containers.md says how to make secret.env.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -54,6 +54,8 @@ spec:
             - bash
             - -c
             - |
+              # Not in env, which would override secret.env.
+              [ -n "$PUBLIC_VARIANT" ] || export CLUSTER_PRIVATE=${CLUSTER_PRIVATE:-true}
               peers=$(entrypoint.sh peers ipfs-cluster-peers)
               if [ "${HOSTNAME##*-}" = 0 ]; then
                   export CLUSTER_ID=$BOOTSTRAP_PEER_ID CLUSTER_PRIVATEKEY=$BOOTSTRAP_PEER_PRIV_KEY
@@ -70,7 +72,7 @@ spec:
           env:
             - name: IPFS_CLUSTER_IPFS
               value: embedded
-            # auto: the public IPFS network is asked for content, and told what the peers have
+            # auto, in a public cluster: the public IPFS network is asked for content, and told what the peers have
             - name: CLUSTER_EMBEDDED_ROUTING
               value: none
             # services and their ports are told to Kubernetes, not to a router

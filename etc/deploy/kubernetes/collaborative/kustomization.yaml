@@ -10,7 +10,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# A cluster that others follow: their peers reach the first one from outside, and only what that one says counts.
+# A public cluster that others follow: their peers reach the first one from outside, and only what that one says counts.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -28,6 +28,9 @@ patches:
             containers:
               - name: peer
                 env:
+                  # A private cluster gives followers no content.
+                  - name: PUBLIC_VARIANT
+                    value: collaborative
                   - name: CLUSTER_CRDT_TRUSTEDPEERS
                     valueFrom:
                       secretKeyRef:

@@ -28,6 +28,9 @@ patches:
                 env:
                   - name: IPFS_CLUSTER_IPFS
                     value: kubo
+                  # Kubo joins the public IPFS network.
+                  - name: PUBLIC_VARIANT
+                    value: kubo
               - name: kubo
                 image: ipfs/kubo:v0.43.1
                 ports:

@@ -24,6 +24,7 @@ ipfs_cluster_fd_max: 65536
 ipfs_cluster_writable_paths: []
 
 # The same on all hosts: 64 hexadecimal digits, from openssl rand -hex 32.
+# If it is empty, a new cluster gets a generated one, a peer keeps its own, and a new host gets that of the others.
 ipfs_cluster_secret: ""
 # ipfs_cluster_admin_token is the first administrator's token, in the same form. A new cluster gets a generated one.
 # crdt or raft.

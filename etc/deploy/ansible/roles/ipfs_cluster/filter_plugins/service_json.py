@@ -12,6 +12,7 @@
 
 """Puts variables of an inventory into service.json."""
 
+import base64
 import copy
 import json
 
@@ -93,6 +94,16 @@ def files(defaults, variables, addresses, existing, last_declared, peerstore):
             service["cluster"]["secret"] = current["cluster"]["secret"]
     disks = [LISTS["disks"](item) for store in service.get("datastore", {}).values() for item in store.get("disks") or []]
     return {"declared": declared, "service": service, "disks": disks}
+
+
+def shared_secret(own, others):
+    """The secret in a host's service.json, or for a host without one the secret on which all others agree; else empty.
+
+    The files are in Base64, and empty for a host that has none.
+    """
+    files = [json.loads(base64.b64decode(file)) for file in ([own] if own else others) if file]
+    secrets = {find(file, ("cluster",)).get("secret") or "" for file in files}
+    return secrets.pop() if len(secrets) == 1 else ""
 
 
 def differences(before, after, path=()):
@@ -183,4 +194,4 @@ class FilterModule:
 
     def filters(self):
         """The names of the filters."""
-        return {"ipfs_cluster_files": files}
+        return {"ipfs_cluster_files": files, "ipfs_cluster_shared_secret": shared_secret}

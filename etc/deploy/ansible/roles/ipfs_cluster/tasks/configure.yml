@@ -18,6 +18,9 @@
 - name: Switch authentication on
   ansible.builtin.import_tasks: token.yml
 
+- name: Find the cluster's secret
+  ansible.builtin.import_tasks: secret.yml
+
 - name: Make the peer's folder
   ansible.builtin.file:
     path: "{{ ipfs_home }}/.ipfs-cluster"
@@ -36,7 +39,7 @@
         --ipfs {{ ipfs_cluster_ipfs | quote }} >&2
     printf '{"service": %s, "identity": %s}' "$(cat "$folder/service.json")" "$(cat "$folder/identity.json")"
   environment:
-    CLUSTER_SECRET: "{{ ipfs_cluster_secret }}"
+    CLUSTER_SECRET: "{{ __ipfs_cluster_secret }}"
   register: __ipfs_cluster_defaults
   changed_when: false
   no_log: true
@@ -72,13 +75,6 @@
     - __ipfs_cluster_is_new
     - not ansible_check_mode
 
-- name: Read the existing configuration
-  ansible.builtin.slurp:
-    src: "{{ ipfs_home }}/.ipfs-cluster/service.json"
-  register: __ipfs_cluster_existing
-  when: __ipfs_cluster_file.stat.exists
-  no_log: true
-
 - name: Read what the last run declared
   ansible.builtin.shell: test ! -e /etc/ipfs-cluster/declared.json || cat /etc/ipfs-cluster/declared.json
   register: __ipfs_cluster_declared
@@ -101,7 +97,8 @@
   ansible.builtin.set_fact:
     __ipfs_cluster_files: >-
       {{ (__ipfs_cluster_defaults.stdout | from_json).service
-      | ipfs_cluster_files(__ipfs_cluster_variables, __ipfs_cluster_addresses, __ipfs_cluster_existing.content | default('') | b64decode,
+      | ipfs_cluster_files(__ipfs_cluster_variables | combine({'ipfs_cluster_secret': __ipfs_cluster_secret}),
+      __ipfs_cluster_addresses, __ipfs_cluster_existing.content | default('') | b64decode,
       __ipfs_cluster_declared.stdout, lookup('ansible.builtin.template', 'peerstore')) }}
   when: not ansible_check_mode
   no_log: true

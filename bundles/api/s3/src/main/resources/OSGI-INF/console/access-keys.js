@@ -91,11 +91,11 @@ function createKey() {
     hasRole('admin') ? field('User whose buckets it opens', 'user', {placeholder: me.kind === 'user' ? me.user : 'The operator'})
       : h('p', {class: 'quiet'}, `It ends when your ${me.credential} expires or is revoked.`),
     h('label', null, 'Role', h('select', {name: 'role'}, roles.map(([value, text]) => h('option', {value, selected: value === usual}, text)))),
-    h('div', {class: 'pair'}, field('Only this bucket (optional)', 'bucket', {list: names.id}), field('Only this prefix (optional)', 'prefix', {placeholder: 'laptop/'})),
+    h('div', {class: 'pair'}, field('Only this bucket (optional)', 'bucket', {list: names.id}), field('Only this folder (optional)', 'prefix', {placeholder: 'laptop/'})),
     names,
   ], async (query, box) => {
     if (query.prefix && !query.bucket) {
-      throw new Error('A prefix needs a bucket. Name the bucket too.');
+      throw new Error('A folder needs a bucket. Name the bucket too.');
     }
     // The secret must not be lost to a later failure.
     const urls = await findUrls();

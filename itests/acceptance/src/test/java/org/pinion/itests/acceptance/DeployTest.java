@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,9 +40,14 @@ class DeployTest {
     private static final Path FILES = Path.of("..", "..", "etc", "deploy");
     private static final Pattern SETTING =
             Pattern.compile("(?s)\\b(CLUSTER_[A-Z0-9_]+)(?:,\\s*|: |\\s+)(?:value: )?\"?([^\"\\s}]+)");
-    /** Identities and secrets, which are not shown. */
-    private static final Set<String> OWN =
-            Set.of("CLUSTER_ID", "CLUSTER_PRIVATEKEY", "CLUSTER_SECRET", "CLUSTER_USERS_INITIALTOKEN", "CLUSTER_TOKEN");
+    /** Identities and secrets, which are not shown, and a value that depends on the variant. */
+    private static final Set<String> OWN = Set.of(
+            "CLUSTER_ID",
+            "CLUSTER_PRIVATEKEY",
+            "CLUSTER_SECRET",
+            "CLUSTER_USERS_INITIALTOKEN",
+            "CLUSTER_TOKEN",
+            "CLUSTER_PRIVATE");
 
     @TempDir
     private Path folder;
@@ -95,11 +101,84 @@ class DeployTest {
     }
 
     @Test
-    void dockerComposeReadsTheFiles() {
-        check(
-                "docker-compose",
-                "CLUSTER_SECRET=1 CLUSTER_USERS_INITIALTOKEN=2 docker-compose"
-                        + " -f docker/compose.yaml -f docker/kubo.yaml config --quiet");
+    void theComposeClusterIsPrivateUnlessItUsesKuboOrIsToldOtherwise() {
+        check("docker-compose", """
+                export CLUSTER_SECRET=1 CLUSTER_USERS_INITIALTOKEN=2
+                peers() { docker-compose -f docker/compose.yaml "${@:2}" config | grep -c "CLUSTER_PRIVATE: \\"$1"; }
+                test "$(peers true)" -ge 3
+                test "$(CLUSTER_PRIVATE=false peers false)" -ge 3
+                test "$(peers false -f docker/kubo.yaml)" -ge 3
+                test "$(CLUSTER_PRIVATE=true peers true -f docker/kubo.yaml)" -ge 3
+                """);
+    }
+
+    @Test
+    void theImageCreatesNoPeerWithAnEmptySecret() {
+        Program.Result result = script("""
+                id() { echo 1000; }
+                export -f id
+                CLUSTER_SECRET= IPFS_CLUSTER_PATH='%s' bash docker/entrypoint.sh daemon
+                """.formatted(folder));
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("CLUSTER_SECRET is empty");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"founder, generated, true", "invited, generated, false", "invited, edited, true"})
+    void theFirstStartOfAnInvitedPeerDropsTheTokenOfThePackage(String peer, String token, boolean stays)
+            throws IOException {
+        String unit =
+                Files.readString(FILES.resolve("systemd/ipfs-cluster.service")).replace("\\\n", "");
+        String command =
+                unit.replaceAll("(?s).*\nExecStartPre=-\\+([^\n]*).*", "$1").replace("$$", "$");
+        Files.writeString(folder.resolve("admin.env"), token);
+        Files.writeString(folder.resolve("admin.env.unused"), "generated");
+        Files.createFile(folder.resolve("service.json"));
+        Files.createFile(Files.createDirectory(folder.resolve("pinion")).resolve(peer));
+
+        script("IPFS_CLUSTER_PATH='" + folder + "' " + command.replace("/etc/ipfs-cluster", folder.toString()))
+                .expectSuccess();
+
+        assertThat(Files.exists(folder.resolve("admin.env"))).isEqualTo(stays);
+        assertThat(folder.resolve("admin.env.unused")).doesNotExist();
+    }
+
+    /** Runs the role's tasks that choose the secret for two hosts, of which the first may have a peer. */
+    private Program.Result chooseSecrets(@Nullable String existing) throws IOException {
+        if (existing != null) {
+            Files.writeString(
+                    Files.createDirectories(folder.resolve("a/.ipfs-cluster")).resolve("service.json"),
+                    "{\"cluster\": {\"secret\": \"" + existing + "\"}}");
+        }
+        Files.writeString(folder.resolve("hosts"), "[ipfs_cluster]\na\nb\n");
+        Files.writeString(folder.resolve("play.yml"), """
+                - hosts: ipfs_cluster
+                  gather_facts: false
+                  vars: {ansible_python_interpreter: "{{ ansible_playbook_python }}"}
+                  tasks:
+                    - set_fact: {ipfs_home: "{{ playbook_dir }}/{{ inventory_hostname }}"}
+                    - stat: {path: "{{ ipfs_home }}/.ipfs-cluster/service.json"}
+                      register: __ipfs_cluster_file
+                    - import_role: {name: ipfs_cluster, tasks_from: secret}
+                    - debug: {msg: "secret={{ __ipfs_cluster_secret }}"}
+                """);
+        return script(
+                "ANSIBLE_ROLES_PATH=$PWD/ansible/roles PYTHONDONTWRITEBYTECODE=1 ansible-playbook -c local -i '%s/hosts' '%<s/play.yml' </dev/null 2>&1 | cat; exit $PIPESTATUS"
+                        .formatted(folder));
+    }
+
+    @Test
+    void theRoleGivesAllHostsOneSecretAndRefusesAnEmptyOne() throws IOException {
+        assumeTrue(script("type ansible-playbook").exitCode() == 0, "needs ansible-playbook");
+
+        assertThat(chooseSecrets(null).expectSuccess()).containsPattern("(?s)secret=([0-9a-f]{64})\".*secret=\\1\"");
+        assertThat(chooseSecrets(TestCluster.SECRET).expectSuccess())
+                .containsSubsequence("secret=" + TestCluster.SECRET, "secret=" + TestCluster.SECRET);
+        assertThat(chooseSecrets("").out())
+                .contains("This peer has no secret", "no common secret")
+                .doesNotContain("secret=");
     }
 
     @Test

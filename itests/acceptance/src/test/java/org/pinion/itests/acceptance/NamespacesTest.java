@@ -77,9 +77,6 @@ class NamespacesTest {
                 .block(0)
                 .replace("kubectl apply -k etc/deploy/kubernetes/base", "")
                 .replace("etc/deploy/kubernetes", "kubernetes");
-        if (kustomization.contains("collaborative")) {
-            secret = secret.replace("echo \"CLUSTER_PRIVATE=true\"", "");
-        }
         run("PATH='" + Program.distribution().resolve("bin") + "':$PATH\ncp -r '" + DEPLOY.resolve("kubernetes")
                         + "' .\n" + secret)
                 .expectSuccess();
@@ -196,6 +193,7 @@ class NamespacesTest {
                 start ipfs-cluster-0
                 start ipfs-cluster-1
                 ready 0 1
+                ctl ipfs-cluster-1 config get cluster.private | grep true >&2
                 until_true sees ipfs-cluster-1 1
                 stop ipfs-cluster-0
                 start ipfs-cluster-2
@@ -221,9 +219,6 @@ class NamespacesTest {
                 .lines()
                 .findFirst()
                 .orElseThrow();
-        if (options.contains("kubo.yaml")) {
-            secrets = secrets.replace("CLUSTER_PRIVATE=true", "");
-        }
         JsonNode services = JSON.readTree(run(secrets + "\ncd '" + DEPLOY.resolve("docker")
                                 + "'\ndocker-compose -f compose.yaml " + options + " config --format json")
                         .expectSuccess())
@@ -247,6 +242,7 @@ class NamespacesTest {
                 ctl cluster0 --token '' pin ls 2>&1 | grep 401
                 ctl cluster0 whoami | grep operator.token
                 eval "$(grep ' CLUSTER_TOKEN=' cluster0.run)"
+                ctl cluster0 config get cluster.private | grep true
                 for i in 0 1 2; do
                     cid=$(echo $i | ctl cluster$i add -Q -)
                     until_true ctl cluster$(((i + 1) % 3)) pin ls "$cid"

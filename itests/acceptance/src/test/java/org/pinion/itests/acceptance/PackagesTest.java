@@ -130,7 +130,8 @@ class PackagesTest {
                 echo hello >/tmp/hello
                 cid=$(ipfs-cluster-ctl add -Q --wait /tmp/hello)
 
-                not env --unset=CLUSTER_TOKEN ipfs-cluster-ctl id
+                not ipfs-cluster-ctl --token '' id
+                CLUSTER_TOKEN=$(cut -d= -f2 /etc/ipfs-cluster/admin.env) ipfs-cluster-ctl whoami | grep admin
 
                 ipfs-cluster-service shell cluster:pin-ls | grep "$cid"
                 install -d -o ipfs /srv/disk
