@@ -165,10 +165,8 @@ final class JoinJob implements JoinState, ProblemSource {
         return next;
     }
 
-    /** Raft reads the permission until it has a leader. */
     private Next endFounding() throws IOException {
-        Consensus running = peer.part(Consensus.class).now();
-        if (running == null || (running instanceof Quorum && running.leader().isEmpty())) {
+        if (peer.part(Consensus.class).now() == null) {
             return Next.after(POLL.after(1 + polls.incrementAndGet() / POLLS_PER_DELAY));
         }
         files.founder().delete();

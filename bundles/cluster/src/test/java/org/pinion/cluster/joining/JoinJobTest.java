@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.config.ClusterConfig;
@@ -164,21 +163,6 @@ class JoinJobTest extends JoiningFixture {
         assertThat(join.problems()).singleElement().asString().contains("has not admitted this peer");
         sync.refused = false;
         assertThat(join.problems()).isEmpty();
-    }
-
-    @Test
-    void aRaftFounderKeepsItsPermissionUntilThereIsALeader() throws IOException {
-        Path permission = allowFounding();
-        List<PeerId> leaders = new ArrayList<>();
-        fakes.services.put(
-                Consensus.class,
-                stub(Raft.class, Map.of("leader", none -> leaders.stream().findFirst())));
-        join.start();
-        assertThat(permission).exists();
-
-        leaders.add(SELF);
-        pass(1);
-        assertThat(permission).doesNotExist();
     }
 
     @Test

@@ -92,7 +92,6 @@ import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
-import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,7 +134,6 @@ public final class RaftConsensus extends StoredRecords
     private final Executors executors;
     private final RaftSettings settings;
     private final Path folder;
-    private final FounderFile founder;
     private final BootstrapJoin bootstrap;
     private final StartFailures failures;
     private final Lane lane;
@@ -189,7 +187,6 @@ public final class RaftConsensus extends StoredRecords
         this.executors = executors;
         this.settings = settings;
         folder = settings.folderIn(peerFolder);
-        founder = new FounderFile(peerFolder.resolve("pinion"), self);
         newStore = Boolean.parseBoolean(context.getProperty("pinion.new.store"));
         bootstrap = new BootstrapJoin(host, self);
         failures = new StartFailures(folder, executors.clock());
@@ -287,7 +284,7 @@ public final class RaftConsensus extends StoredRecords
                 data.requirePresent(now);
             }
             boolean arrives = !addresses.isEmpty() && !BootstrapJoin.isDone(now) && !data.awaitsFirstEntry(now);
-            JoinDecision arrival = arrives ? bootstrap.decide(addresses, data.members(now)) : JoinDecision.AS_MEMBER;
+            JoinDecision arrival = arrives ? bootstrap.decide(addresses, data.members(now), now.pins().size()) : JoinDecision.AS_MEMBER;
             if (arrival == JoinDecision.UNKNOWN) {
                 return; // The supervision timer tries again.
             }
@@ -298,7 +295,6 @@ public final class RaftConsensus extends StoredRecords
                             executors,
                             () -> listeners,
                             recordFeed,
-                            founder,
                             trust),
                     settings,
                     now,

@@ -70,7 +70,6 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,7 +116,6 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
      * @param executors provides its threads
      * @param listeners supplies the current listeners for changes of the pin set
      * @param recordFeed reports changes of the records
-     * @param founder allows a majority without a log to found a cluster
      * @param trust decides which peers may join and send requests
      */
     record Context(
@@ -126,7 +124,6 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             Executors executors,
             Supplier<List<PinsetListener>> listeners,
             RecordFeed recordFeed,
-            FounderFile founder,
             RaftTrust trust) {}
 
     /** Starts the engine. */
@@ -148,7 +145,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                     : folder.open(storage, List.copyOf(founders), this, context.recordFeed());
             records = new RecordStorage(storage, context.recordFeed());
             gates = RecordGates.of(self, transport, storage, records, executors);
-            votes = new VoteGate(self, transport, storage, lane, context.founder());
+            votes = new VoteGate(self, transport, storage, lane);
             rpc = new Libp2pRaftRpc(transport, settings.networkTimeout(), this::isNoCandidate);
             machine = new PinStateMachine(storage, records, start.founders().size(), this);
             engine = RatisEngine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
@@ -176,7 +173,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         commits = new CommitSender(
                 self, engine, transport, forwarder, recordWrites, conditionalCommits, storage, records, reads, timeout);
         requests =
-                new RaftRequestHandler(engine, rpc, leaderWrites, leaderRecords, members, gates, votes, reads, notices);
+                new RaftRequestHandler(engine, rpc, leaderWrites, leaderRecords, members, gates, votes, reads, notices, storage.pins());
         transport.serve(
                 new TrustGate(self, context.trust(), engine, transport, executors::nanoTime).guard(requests::handle));
         votes.watch(engine);

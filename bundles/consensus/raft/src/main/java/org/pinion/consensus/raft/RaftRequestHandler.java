@@ -39,6 +39,7 @@ import org.pinion.consensus.raft.writes.LegacyConditionalRecord;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.state.PinState;
 
 /** Serves the requests of other peers to one {@link RaftNode}. Thread-safe; methods block on the disk. */
 final class RaftRequestHandler {
@@ -51,6 +52,7 @@ final class RaftRequestHandler {
     private final VoteGate votes;
     private final RecordReads reads;
     private final CommitNotices notices;
+    private final PinState pins;
 
     RaftRequestHandler(
             RatisEngine engine,
@@ -61,7 +63,9 @@ final class RaftRequestHandler {
             RecordGates gates,
             VoteGate votes,
             RecordReads reads,
-            CommitNotices notices) {
+            CommitNotices notices,
+            PinState pins) {
+        this.pins = pins;
         this.reads = reads;
         this.notices = notices;
         this.engine = engine;
@@ -122,7 +126,7 @@ final class RaftRequestHandler {
                 if (content.length == Long.BYTES && ByteBuffer.wrap(content).getLong() < status.committed()) {
                     notifyCommit.run();
                 }
-                yield CompletableFuture.completedFuture(status.encode());
+                yield CompletableFuture.completedFuture(status.withPins(pins.size()).encode());
             }
             case VOTE -> {
                 gates.checkCandidate(sender);

@@ -103,11 +103,14 @@ class EmptyMemberTest {
     }
 
     @Test
-    void anEmptyMajorityWaitsForTheAbsentSurvivor() throws IOException {
+    void anEmptyMajorityWaitsForTheAbsentSurvivorEvenAfterAnotherInit() throws IOException {
         pin(start("a", "b", "c").get(0), 1);
         cluster.close();
-        lose("b");
-        lose("c");
+        for (String name : List.of("b", "c")) {
+            lose(name);
+            Files.createFile(Files.createDirectories(folder.resolve(name).resolve("pinion"))
+                    .resolve(JoinSettings.FOUNDER_FILE));
+        }
 
         cluster.startWithoutWaiting("b");
         TestPeer empty = cluster.startWithoutWaiting("c");
@@ -117,14 +120,20 @@ class EmptyMemberTest {
     }
 
     @Test
-    void aQuorumFoundsTheClusterIfItIsAllowedToAndALateFounderCatchesUp() throws IOException {
-        for (String name : List.of("a", "b")) {
-            Files.createFile(Files.createDirectories(folder.resolve(name).resolve("pinion"))
-                    .resolve(JoinSettings.FOUNDER_FILE));
-        }
-        pin(start("a", "b").get(0), 1);
+    void aSurvivorThatStartsWithBootstrapKeepsItsPinsFromAFounderThatHasLostThem() throws IOException {
+        cluster.setFounders();
+        TestPeer first = cluster.start("first");
+        TestPeer second = cluster.start("second");
+        pin(second, 1);
+        second.close();
+        first.close();
+        lose("first");
+        cluster.start("first");
 
-        assertThat(cluster.start("c").pins().contains(cid(1))).isTrue();
+        try (TestPeer survivor = cluster.startWithoutAdding("second")) {
+            await("it names the risk", () -> survivor.consensus().problems().toString().contains("fewer than half"));
+            assertThat(survivor.pins().contains(cid(1))).isTrue();
+        }
     }
 
     @Test

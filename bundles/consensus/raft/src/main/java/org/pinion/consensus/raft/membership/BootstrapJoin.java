@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.raft.membership;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,8 +89,10 @@ public final class BootstrapJoin {
      *
      * @param addresses the value of {@code --bootstrap}
      * @param members the members in this peer's log; empty if it has no log
+     * @param pins the size of this peer's pin set
+     * @throws IOException instead of returning {@link JoinDecision#REFUSED}
      */
-    public JoinDecision decide(List<Multiaddr> addresses, List<PeerId> members) {
+    public JoinDecision decide(List<Multiaddr> addresses, List<PeerId> members, long pins) throws IOException {
         if (members.isEmpty()) {
             return JoinDecision.AS_NEW_MEMBER;
         }
@@ -103,7 +106,12 @@ public final class BootstrapJoin {
         Set<PeerId> others = new TreeSet<>(members);
         others.addAll(joined);
         others.remove(self);
-        JoinDecision arrival = JoinDecision.of(self, joined, views(others));
+        JoinDecision arrival = JoinDecision.of(self, joined, views(others), pins);
+        if (arrival == JoinDecision.REFUSED) {
+            throw new IOException("--bootstrap would replace the " + pins + " pins of this peer, but the cluster of " + joined
+                    + " has fewer than half as many, and may have lost its data. If it has, stop it, and start this peer without"
+                    + " --bootstrap. To join it anyway, run \"state cleanup\" here first");
+        }
         if (arrival == JoinDecision.AS_MEMBER) {
             LOG.info("--bootstrap is ignored: this peer is already a member and is needed for quorum");
         } else if (arrival == JoinDecision.UNKNOWN && !waitLogged) {

@@ -31,6 +31,8 @@ public enum JoinDecision {
     /** The peer keeps its log, because the others would lose quorum without it. */
     AS_MEMBER,
 
+    /** The peer stays out and keeps its state, because a former member has begun another cluster without most of the pins. */
+    REFUSED,
     /** No peer that could decide it has responded. */
     UNKNOWN;
 
@@ -39,8 +41,9 @@ public enum JoinDecision {
      *
      * @param joined the peers named by {@code --bootstrap}, without this one
      * @param views the status of those peers and of the members in the local log, as far as they responded
+     * @param pins the size of this peer's pin set
      */
-    static JoinDecision of(PeerId self, Set<PeerId> joined, Map<PeerId, MemberStatus> views) {
+    static JoinDecision of(PeerId self, Set<PeerId> joined, Map<PeerId, MemberStatus> views, long pins) {
         List<MemberStatus> asked = views.entrySet().stream()
                 .filter(one -> joined.contains(one.getKey()) && !one.getValue().waiting())
                 .map(Map.Entry::getValue)
@@ -49,7 +52,8 @@ public enum JoinDecision {
             return UNKNOWN;
         }
         if (!asked.stream().allMatch(view -> listsAsMember(self, view))) {
-            return AS_NEW_MEMBER;
+            // A recovery imports the pins, and a member that has lost its disk has only those that were added since.
+            return asked.stream().anyMatch(view -> 2 * view.pins() < pins) ? REFUSED : AS_NEW_MEMBER;
         }
         boolean spare = asked.stream().map(MemberStatus::members).allMatch(members -> {
             long there = views.entrySet().stream()

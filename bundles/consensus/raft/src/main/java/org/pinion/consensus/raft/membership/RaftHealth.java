@@ -87,7 +87,7 @@ final class RaftHealth {
         if (abstaining) {
             return "more of " + members + " run and can reach each other; this peer started without a log,"
                     + " so in an existing cluster it does not count towards the majority until it has caught up."
-                    + " If the cluster is new and some members are to come later, create the empty file pinion/founder in the folders of the others";
+                    + " A new cluster needs all of them at its first start, because an absent one may have the pins that the others have lost";
         }
         return members.isEmpty()
                 ? "a cluster that has one adds this peer, see --bootstrap"

@@ -13,23 +13,16 @@
  */
 package org.pinion.consensus.raft.membership;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.toolkit.internal.FounderFile;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides from the statuses of the members when the {@link VoteGate} opens. Confined to the lane, except for {@link #received}. */
 final class VoteEligibility {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
-
     private final PeerId self;
-    private final FounderFile founder;
 
     /** The last response of each other member. All of them are newer than whatever this peer has lost. */
     private final Map<PeerId, MemberStatus> others = new ConcurrentHashMap<>();
@@ -37,9 +30,8 @@ final class VoteEligibility {
     /** The first status of the current leader; later ones would be a moving target. */
     private @Nullable MemberStatus target;
 
-    VoteEligibility(PeerId self, FounderFile founder) {
+    VoteEligibility(PeerId self) {
         this.self = self;
-        this.founder = founder;
     }
 
     void received(PeerId member, MemberStatus status) {
@@ -50,26 +42,15 @@ final class VoteEligibility {
         return isNewCluster(own) || hasCaughtUp(own);
     }
 
-    /** Enough members have responded, and none has an entry. Before the first term, an index stands for an imported pin set. */
+    /** All members have responded, and none has an entry. Before the first term, an index stands for an imported pin set. */
     private boolean isNewCluster(MemberStatus own) {
         List<MemberStatus> responses = own.members().stream()
                 .map(member -> member.equals(self) ? own : others.get(member))
                 .filter(status -> status != null && status.members().contains(self))
                 .toList();
-        return responses.size() > own.members().size() / 2
-                && responses.stream().noneMatch(status -> status.term() > 0 && status.last() >= 0)
-                && (responses.size() == own.members().size() || mayFound());
-    }
-
-    private boolean mayFound() {
-        try {
-            return founder.allowsFounding();
-        } catch (IOException e) {
-            LOG.debug(
-                    "this peer waits for all members, because it cannot read whether it may found a cluster: {}",
-                    e.toString());
-            return false;
-        }
+        return !responses.isEmpty()
+                && responses.size() == own.members().size()
+                && responses.stream().noneMatch(status -> status.term() > 0 && status.last() >= 0);
     }
 
     /** The leader's commit index would not do, because it may still count a lost acknowledgement of a later entry. */

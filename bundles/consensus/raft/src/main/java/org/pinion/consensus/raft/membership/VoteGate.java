@@ -29,15 +29,14 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.Lane;
-import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a member that started from {@code init_peerset} without a log out of elections. It may have lost entries that it once
  * acknowledged, and its vote could elect a leader that lacks them. It abstains, also across restarts, until the cluster turns out
- * to be new or it has caught up with a leader. An empty majority may have lost what the absent members still have, so it founds a cluster
- * only with the permission of the {@link FounderFile}. Thread-safe.
+ * to be new or it has caught up with a leader. An empty majority may have lost what the absent members still have, so a cluster is new
+ * only if all members say so. Thread-safe.
  *
  * <p>Ratis discounts only the vote of a log that is entirely empty, and only for a candidate that knows of a commit.
  */
@@ -54,8 +53,8 @@ public final class VoteGate {
 
     private volatile boolean abstaining;
 
-    public VoteGate(PeerId self, RaftTransport transport, PinStorage storage, Lane lane, FounderFile founder) {
-        eligibility = new VoteEligibility(self, founder);
+    public VoteGate(PeerId self, RaftTransport transport, PinStorage storage, Lane lane) {
+        eligibility = new VoteEligibility(self);
         this.self = self;
         this.transport = transport;
         this.storage = storage;

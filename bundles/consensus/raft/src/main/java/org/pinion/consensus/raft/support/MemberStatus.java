@@ -31,6 +31,7 @@ import org.pinion.ipld.multiformats.PeerId;
  * @param membersSince the index of the current configuration entry
  * @param members the voting members, sorted
  * @param waiting whether the peer has no log and waits to be added
+ * @param pins the size of its pin set; {@link #UNCOUNTED} unless the status is a response
  */
 public record MemberStatus(
         long term,
@@ -41,9 +42,22 @@ public record MemberStatus(
         long snapshot,
         long membersSince,
         List<PeerId> members,
-        boolean waiting) {
-    private static final int PARTS = 9;
+        boolean waiting,
+        long pins) {
+    /** Stands for an unknown number of pins. */
+    public static final long UNCOUNTED = -1;
+
+    private static final int PARTS = 10;
     private static final String NOBODY = "-";
+
+    /** A status without the number of pins. */
+    public MemberStatus(long term, String leader, long last, long committed, long applied, long snapshot, long membersSince, List<PeerId> members, boolean waiting) {
+        this(term, leader, last, committed, applied, snapshot, membersSince, members, waiting, UNCOUNTED);
+    }
+
+    public MemberStatus withPins(long count) {
+        return new MemberStatus(term, leader, last, committed, applied, snapshot, membersSince, members, waiting, count);
+    }
 
     public byte[] encode() {
         String names = String.join(",", members.stream().map(PeerId::toString).toList());
@@ -57,7 +71,8 @@ public record MemberStatus(
                         String.valueOf(snapshot),
                         String.valueOf(membersSince),
                         names.isEmpty() ? NOBODY : names,
-                        String.valueOf(waiting))
+                        String.valueOf(waiting),
+ String.valueOf(pins))
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -82,6 +97,7 @@ public record MemberStatus(
                 parts[7].equals(NOBODY)
                         ? List.of()
                         : Stream.of(parts[7].split(",")).map(PeerId::parse).toList(),
-                Boolean.parseBoolean(parts[8]));
+                Boolean.parseBoolean(parts[8]),
+ Long.parseLong(parts[9]));
     }
 }

@@ -25,6 +25,7 @@ import org.pinion.ipld.multiformats.PeerId;
 
 /** A peer that has a log is started with {@code --bootstrap A}. */
 class JoinDecisionTest {
+    private static final long PINS = 100;
     private static final PeerId SELF = peer(0);
     private static final PeerId A = peer(1);
     private static final PeerId B = peer(2);
@@ -55,17 +56,25 @@ class JoinDecisionTest {
     }
 
     @Test
+    void aClusterThatWasBegunAgainWithoutMostOfThePinsIsNotJoined() {
+        assertThat(arrival(Map.of(A, view(1, A).withPins(0), B, OF_THREE))).isEqualTo(JoinDecision.REFUSED);
+        assertThat(arrival(Map.of(A, view(0, SELF, A, B).withPins(0)))).isEqualTo(JoinDecision.REFUSED);
+        assertThat(arrival(Map.of(A, view(1, A, B).withPins(49)))).isEqualTo(JoinDecision.REFUSED);
+        assertThat(arrival(Map.of(A, view(1, A, B).withPins(50)))).isEqualTo(JoinDecision.AS_NEW_MEMBER);
+    }
+
+    @Test
     void nothingIsDecidedWithoutThePeerThatIsJoined() {
         assertThat(arrival(Map.of(B, OF_THREE))).isEqualTo(JoinDecision.UNKNOWN);
         assertThat(arrival(Map.of(A, WITHOUT_LOG, B, OF_THREE))).isEqualTo(JoinDecision.UNKNOWN);
     }
 
     private static JoinDecision arrival(Map<PeerId, MemberStatus> views) {
-        return JoinDecision.of(SELF, Set.of(A), views);
+        return JoinDecision.of(SELF, Set.of(A), views, PINS);
     }
 
     private static MemberStatus view(long term, PeerId... members) {
-        return new MemberStatus(term, "", 9, 9, 9, -1, 0, List.of(members), false);
+        return new MemberStatus(term, "", 9, 9, 9, -1, 0, List.of(members), false, PINS);
     }
 
     private static PeerId peer(int number) {

@@ -16,19 +16,12 @@ package org.pinion.consensus.raft.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.peer;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.JoinSettings;
-import org.pinion.toolkit.internal.FounderFile;
 
 class VoteEligibilityTest {
     private static final PeerId SELF = peer(1);
@@ -36,14 +29,7 @@ class VoteEligibilityTest {
     private static final PeerId C = peer(3);
     private static final MemberStatus EMPTY = status(0, null, -1);
 
-    private Path permission;
-    private VoteEligibility eligibility;
-
-    @BeforeEach
-    void create(@TempDir Path folder) {
-        permission = folder.resolve(JoinSettings.FOUNDER_FILE);
-        eligibility = new VoteEligibility(SELF, new FounderFile(folder, SELF));
-    }
+    private final VoteEligibility eligibility = new VoteEligibility(SELF);
 
     private static MemberStatus status(long term, PeerId leader, long index) {
         return new MemberStatus(
@@ -60,22 +46,13 @@ class VoteEligibilityTest {
     }
 
     @Test
-    void thePermissionToFoundNeedsAMajorityOfThisCluster() throws IOException {
-        Files.createFile(permission);
+    void anEmptyMajorityWaitsUntilEveryMemberOfThisClusterHasResponded() {
+        eligibility.received(B, EMPTY);
+        assertThat(eligibility.mayVote(EMPTY)).isFalse();
         eligibility.received(C, new MemberStatus(0, "", -1, -1, -1, -1, 0, List.of(C), false));
         assertThat(eligibility.mayVote(EMPTY)).isFalse();
-
-        eligibility.received(B, EMPTY);
+        eligibility.received(C, EMPTY);
         assertThat(eligibility.mayVote(EMPTY)).isTrue();
-    }
-
-    @Test
-    void anEmptyMajorityWaitsIfThePermissionIsMissingOrUnreadable() throws IOException {
-        eligibility.received(B, EMPTY);
-        assertThat(eligibility.mayVote(EMPTY)).isFalse();
-
-        Files.createDirectory(permission);
-        assertThat(eligibility.mayVote(EMPTY)).isFalse();
     }
 
     @Test
