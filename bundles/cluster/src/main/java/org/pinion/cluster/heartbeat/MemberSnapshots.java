@@ -317,6 +317,9 @@ public final class MemberSnapshots implements Members {
         }
         Host network = host.now();
         Set<String> protocols = network == null ? Set.of() : network.peerstore().protocols(peer);
+        if (named != null && named.isHistoryPruned() && !runsPinion(network, peer)) {
+            facts.add(Fact.MAY_NEED_HISTORY);
+        }
         if (protocols.contains(PRIVATE_PROTOCOL)) {
             facts.add(Fact.PRIVATE);
         }
@@ -327,6 +330,14 @@ public final class MemberSnapshots implements Members {
             facts.add(Fact.SAME_SWARM);
         }
         return facts;
+    }
+
+    private static boolean runsPinion(@Nullable Host network, PeerId peer) {
+        return network != null
+                && network.peerstore()
+                        .info(peer)
+                        .filter(info -> info.agentVersion().startsWith("pinion/"))
+                        .isPresent();
     }
 
     @Override

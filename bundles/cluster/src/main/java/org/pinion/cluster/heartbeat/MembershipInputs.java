@@ -88,6 +88,8 @@ record MembershipInputs(Local local, Map<PeerId, PeerFacts> peers) {
         SAME_TOPIC,
         /** It subscribes to the CRDT topic of another cluster. */
         OTHER_TOPIC,
+        /** The CRDT history is compacted, and its connection does not show it to run Pinion, which can do without that. */
+        MAY_NEED_HISTORY,
         /** It announces {@link MemberSnapshots#PRIVATE_PROTOCOL}. */
         PRIVATE,
         /** It announces the swarm key that a holder needs, or its IPFS node has shown it by connecting to this peer's. */

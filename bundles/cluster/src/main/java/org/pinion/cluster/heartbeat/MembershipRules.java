@@ -88,10 +88,19 @@ final class MembershipRules {
         if (role == Role.FOREIGN) {
             return "is not a member of this cluster";
         }
+        if (facts.has(Fact.MAY_NEED_HISTORY) && !announcesRole()) {
+            return "is not known to run Pinion, and IPFS Cluster cannot read the compacted history of the pin set";
+        }
         if (!hasSwarmKey()) {
             return "lacks the cluster's swarm key (ipfs_connector.embedded.swarm_key)";
         }
         return local.isPrivate() && !keepsContentPrivate() ? "is not a trusted peer with cluster.private" : "";
+    }
+
+    /** Peers of IPFS Cluster announce none. */
+    private boolean announcesRole() {
+        KnownPeer announced = facts.announced();
+        return announced.is(MemberProfile.Role.WRITER) || announced.is(MemberProfile.Role.FOLLOWER);
     }
 
     private boolean hasSwarmKey() {

@@ -19,7 +19,9 @@ import static org.pinion.cluster.common.Fakes.peer;
 import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,8 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Peerstore;
 import org.pinion.spi.Metric;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.consensus.TrustSource;
@@ -50,7 +54,7 @@ class MemberSnapshotsTest {
         Pings.underCrdt(fakes);
         Pings.give(fakes, B, Pings.WRITER);
         fakes.services.put(TrustPolicy.class, stub(TrustSource.class, Map.of("inForce", none -> trust)));
-        Peerstore peers = stub(Peerstore.class, Map.of("protocols", peer -> {
+        Peerstore peers = stub(Peerstore.class, Map.of("info", peer -> Optional.empty(), "protocols", peer -> {
             lookups++;
             return protocols;
         }));
@@ -95,6 +99,28 @@ class MemberSnapshotsTest {
         protocols = Set.of();
         fakes.executors.advance(MemberSnapshots.MAX_AGE);
         assertThat(members.snapshot().of(B).mayHoldContent()).isFalse();
+    }
+
+    @Test
+    void aPeerOfIpfsClusterGetsNoContentOnceTheHistoryIsCompacted() {
+        PeerId go = peer(3);
+        trust = new TrustInForce(false, Set.of(SELF, B, go));
+        Pings.give(fakes, go, new MemberProfile("", MemberProfile.Role.UNKNOWN, false));
+        assertThat(members.snapshot().of(go).counts()).isTrue();
+
+        fakes.services.put(
+                NamedCluster.class,
+                stub(
+                        NamedCluster.class,
+                        Map.of(
+                                "name", none -> "ours",
+                                "affiliation", peer -> NamedCluster.Affiliation.SAME,
+                                "isHistoryPruned", none -> true)));
+        ClusterMembership compacted = members.refreshed(Set.of());
+
+        assertThat(compacted.allocationRefusal(go, ClusterSettings.PinOnly.ALL)).contains("compacted history");
+        assertThat(compacted.of(go).counts()).isFalse();
+        assertThat(List.of(SELF, B)).allMatch(peer -> compacted.of(peer).counts());
     }
 
     @Test

@@ -28,6 +28,11 @@ public interface NamedCluster {
     /** What the consensus protocol shows of the cluster that {@code peer} takes part in. */
     Affiliation affiliation(PeerId peer);
 
+    /** Whether this peer lacks a part of the history, without which a peer of IPFS Cluster does not get the whole pin set. */
+    default boolean isHistoryPruned() {
+        return false;
+    }
+
     /** Which cluster a peer takes part in. */
     enum Affiliation {
         /** This one. */

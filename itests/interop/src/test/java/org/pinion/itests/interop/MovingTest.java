@@ -115,6 +115,7 @@ class MovingTest {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
                 String name = folder.relativize(file).toString();
                 if (!name.startsWith("pinion/")
+                        && !name.startsWith("backups/")
                         && !List.of("peerstore", "output.log", "cluster.lock", "datastore-location")
                                 .contains(name)) {
                     files.put(name, java.util.Arrays.hashCode(Files.readAllBytes(file)) + " " + Files.size(file));

@@ -74,6 +74,12 @@ class StoredHistoryTest {
             second.unpin(byTheirs);
             theirs.start();
             cluster.awaitSamePinsets(1, cluster.members());
+
+            // Nothing shows whether it has read the history or has joined later.
+            Program.Result everywhere =
+                    first.ourCtl("pin", "add", "--rmin", "3", "--rmax", "3", InlineCids.of("thrice"));
+            assertThat(everywhere.exitCode()).isNotZero();
+            assertThat(everywhere.out() + everywhere.err()).contains("cannot read the compacted history");
         }
     }
 

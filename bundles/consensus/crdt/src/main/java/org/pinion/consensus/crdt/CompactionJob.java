@@ -156,7 +156,7 @@ final class CompactionJob implements AutoCloseable {
                 .filter(reader -> names.get().isAlive(reader) && isPruned())
                 .findFirst()
                 .map(reader -> "peer " + reader
-                        + " runs IPFS Cluster and cannot read the compacted history, so it may lack pins;"
+                        + " runs IPFS Cluster and cannot read the compacted history, so it may lack pins, and is given no content;"
                         + " run Pinion on it, or rebuild the cluster from an export with compaction_interval 0s")
                 .orElse(null));
         if (!needing.isEmpty()) {

@@ -51,14 +51,12 @@ final class CompactionRequest {
         List<HistoryReport.Need> needs = needs(others);
         if (!needs.isEmpty() && !dryRun && !force) {
             HistoryReport.Need first = needs.get(0);
-            return CompletableFuture.failedFuture(
-                    new ClusterException(
-                            ErrorCode.FORBIDDEN,
-                            "peer " + first.peer() + " " + first.reason()
-                                    + (needs.size() > 1
-                                            ? ", and there are " + (needs.size() - 1) + " more such peers"
-                                            : "")
-                                    + "; nothing was changed. Check the dry run, and force the compaction if no such peer will need the history"));
+            return CompletableFuture.failedFuture(new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    "peer " + first.peer() + " " + first.reason()
+                            + (needs.size() > 1 ? ", and there are " + (needs.size() - 1) + " more such peers" : "")
+                            + "; nothing was changed. Check the dry run, and force the compaction if no such peer will need the history."
+                            + " Peers of IPFS Cluster are given no content afterwards"));
         }
         // Superseded elements stay if a reference peer may be present: it would treat their tombstones as unpins.
         return peer.compact(dryRun, needs.isEmpty()).thenCompose(done -> {

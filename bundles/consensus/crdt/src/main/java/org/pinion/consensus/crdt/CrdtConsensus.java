@@ -443,6 +443,12 @@ public final class CrdtConsensus
     }
 
     @Override
+    public boolean isHistoryPruned() {
+        Replica here = peer.replica();
+        return here != null && here.pruned().any();
+    }
+
+    @Override
     public Optional<PeerId> leader() {
         return Optional.empty();
     }

@@ -70,6 +70,7 @@ class CompactionJobTest {
         TestPeer.await("equal histories", () -> nodes(other).size() == CHANGES);
         awaitProgress(one, "is offline");
         assertThat(nodes(one)).hasSize(CHANGES);
+        assertThat(one.consensus.isHistoryPruned()).isFalse();
 
         offline.clear();
         TestPeer.await(
@@ -82,6 +83,8 @@ class CompactionJobTest {
         TestPeer fresh = start();
         TestPeer.await("the pins at a new peer", () -> fresh.names().equals(one.names()));
         assertThat(nodes(one)).isEqualTo(compacted);
+        TestPeer.await("the end of its snapshot", fresh.consensus::isHistoryPruned);
+        assertThat(one.consensus.isHistoryPruned()).isTrue();
 
         ping(one, TestPeer.newId(), "{}");
         awaitProgress(one, "runs IPFS Cluster");

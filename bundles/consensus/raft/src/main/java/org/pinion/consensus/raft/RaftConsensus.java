@@ -284,18 +284,15 @@ public final class RaftConsensus extends StoredRecords
                 data.requirePresent(now);
             }
             boolean arrives = !addresses.isEmpty() && !BootstrapJoin.isDone(now) && !data.awaitsFirstEntry(now);
-            JoinDecision arrival = arrives ? bootstrap.decide(addresses, data.members(now), now.pins().size()) : JoinDecision.AS_MEMBER;
+            JoinDecision arrival = arrives
+                    ? bootstrap.decide(addresses, data.members(now), now.pins().size())
+                    : JoinDecision.AS_MEMBER;
             if (arrival == JoinDecision.UNKNOWN) {
                 return; // The supervision timer tries again.
             }
             RaftNode started = new RaftNode(
                     new RaftNode.Context(
-                            self,
-                            new RaftTransport(host, executors),
-                            executors,
-                            () -> listeners,
-                            recordFeed,
-                            trust),
+                            self, new RaftTransport(host, executors), executors, () -> listeners, recordFeed, trust),
                     settings,
                     now,
                     data,

@@ -172,8 +172,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                 lane, group -> checkAtLeader(group, leaderRecords, timeout), executors::nanoTime, timeout);
         commits = new CommitSender(
                 self, engine, transport, forwarder, recordWrites, conditionalCommits, storage, records, reads, timeout);
-        requests =
-                new RaftRequestHandler(engine, rpc, leaderWrites, leaderRecords, members, gates, votes, reads, notices, storage.pins());
+        requests = new RaftRequestHandler(
+                engine, rpc, leaderWrites, leaderRecords, members, gates, votes, reads, notices, storage.pins());
         transport.serve(
                 new TrustGate(self, context.trust(), engine, transport, executors::nanoTime).guard(requests::handle));
         votes.watch(engine);

@@ -126,7 +126,8 @@ final class RaftRequestHandler {
                 if (content.length == Long.BYTES && ByteBuffer.wrap(content).getLong() < status.committed()) {
                     notifyCommit.run();
                 }
-                yield CompletableFuture.completedFuture(status.withPins(pins.size()).encode());
+                yield CompletableFuture.completedFuture(
+                        status.withPins(pins.size()).encode());
             }
             case VOTE -> {
                 gates.checkCandidate(sender);

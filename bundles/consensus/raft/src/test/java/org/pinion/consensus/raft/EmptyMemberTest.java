@@ -131,7 +131,9 @@ class EmptyMemberTest {
         cluster.start("first");
 
         try (TestPeer survivor = cluster.startWithoutAdding("second")) {
-            await("it names the risk", () -> survivor.consensus().problems().toString().contains("fewer than half"));
+            await(
+                    "it names the risk",
+                    () -> survivor.consensus().problems().toString().contains("fewer than half"));
             assertThat(survivor.pins().contains(cid(1))).isTrue();
         }
     }

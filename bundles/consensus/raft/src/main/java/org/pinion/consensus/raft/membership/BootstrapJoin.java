@@ -108,9 +108,10 @@ public final class BootstrapJoin {
         others.remove(self);
         JoinDecision arrival = JoinDecision.of(self, joined, views(others), pins);
         if (arrival == JoinDecision.REFUSED) {
-            throw new IOException("--bootstrap would replace the " + pins + " pins of this peer, but the cluster of " + joined
-                    + " has fewer than half as many, and may have lost its data. If it has, stop it, and start this peer without"
-                    + " --bootstrap. To join it anyway, run \"state cleanup\" here first");
+            throw new IOException(
+                    "--bootstrap would replace the " + pins + " pins of this peer, but the cluster of " + joined
+                            + " has fewer than half as many, and may have lost its data. If it has, stop it, and start this peer without"
+                            + " --bootstrap. To join it anyway, run \"state cleanup\" here first");
         }
         if (arrival == JoinDecision.AS_MEMBER) {
             LOG.info("--bootstrap is ignored: this peer is already a member and is needed for quorum");

@@ -51,12 +51,22 @@ public record MemberStatus(
     private static final String NOBODY = "-";
 
     /** A status without the number of pins. */
-    public MemberStatus(long term, String leader, long last, long committed, long applied, long snapshot, long membersSince, List<PeerId> members, boolean waiting) {
+    public MemberStatus(
+            long term,
+            String leader,
+            long last,
+            long committed,
+            long applied,
+            long snapshot,
+            long membersSince,
+            List<PeerId> members,
+            boolean waiting) {
         this(term, leader, last, committed, applied, snapshot, membersSince, members, waiting, UNCOUNTED);
     }
 
     public MemberStatus withPins(long count) {
-        return new MemberStatus(term, leader, last, committed, applied, snapshot, membersSince, members, waiting, count);
+        return new MemberStatus(
+                term, leader, last, committed, applied, snapshot, membersSince, members, waiting, count);
     }
 
     public byte[] encode() {
@@ -72,7 +82,7 @@ public record MemberStatus(
                         String.valueOf(membersSince),
                         names.isEmpty() ? NOBODY : names,
                         String.valueOf(waiting),
- String.valueOf(pins))
+                        String.valueOf(pins))
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -98,6 +108,6 @@ public record MemberStatus(
                         ? List.of()
                         : Stream.of(parts[7].split(",")).map(PeerId::parse).toList(),
                 Boolean.parseBoolean(parts[8]),
- Long.parseLong(parts[9]));
+                Long.parseLong(parts[9]));
     }
 }
