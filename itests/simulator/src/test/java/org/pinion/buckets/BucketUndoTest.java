@@ -14,6 +14,7 @@
 package org.pinion.buckets;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.buckets.BucketCluster.ADA;
 import static org.pinion.buckets.BucketCluster.BUCKET;
 import static org.pinion.buckets.BucketCluster.content;
@@ -323,11 +324,11 @@ class BucketUndoTest {
         List<Cid> erased = List.of(whole, content(1).cid(), content(2).cid());
         assertThat(erased).noneMatch(cid -> cluster.content.holders(cid).isEmpty());
 
-        List<String> messages = operator().column("message", "TrashEmpty", "pin=" + whole);
+        assertThatThrownBy(() -> operator().lines("TrashEmpty", "pin=" + whole))
+                .hasMessageContaining("the snapshot " + snapshot);
         cluster.settle();
 
         assertThat(erased).allMatch(cid -> cluster.content.holders(cid).isEmpty());
-        assertThat(String.join("\n", messages)).contains("the snapshot " + snapshot);
     }
 
     @ParameterizedTest
@@ -342,11 +343,12 @@ class BucketUndoTest {
         buckets.put(0, "small", 2);
         delete("large", "small");
 
-        List<String> messages = operator().column("message", "TrashEmpty", "pin=photos/large");
+        assertThatThrownBy(() -> operator().lines("TrashEmpty", "pin=photos/large"))
+                .hasMessageContaining(content(2).cid() + ", which is a part of it");
         cluster.settle();
 
         assertThat(cluster.content.holders(content(1).cid())).isEmpty();
-        assertThat(String.join("\n", messages)).contains(content(2).cid() + ", which is a part of it");
+
         assertThat(buckets.trash(2)).containsExactly("photos/small");
         assertThat(restore("pin=photos/small")).singleElement().asString().startsWith("restored");
     }

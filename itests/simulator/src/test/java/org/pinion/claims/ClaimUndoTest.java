@@ -14,6 +14,7 @@
 package org.pinion.claims;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -214,15 +215,15 @@ class ClaimUndoTest extends NotesFixture {
         cluster.settle();
         notes(0).delete("ada", "secret", ClaimEnd.Reason.DELETED);
 
-        List<String> messages = operator().column("message", "TrashEmpty", "pin=secret");
-        assertThat(messages.get(2)).contains("not erased: secret stays pinned for note bob");
+        assertThatThrownBy(() -> operator().lines("TrashEmpty", "pin=secret"))
+                .hasMessageContaining("secret stays pinned for note bob");
         cluster.settle();
         assertThat(cluster.peers).noneMatch(peer -> peer.node.copies.contains(Notes.cid(1)));
         assertThat(listed(operator())).isEmpty();
         assertThat(notes(1).all()).containsOnlyKeys("copy");
-        assertThat(operator().lines("TrashEmpty", "pin=secret"))
+        assertThatThrownBy(() -> operator().lines("TrashEmpty", "pin=secret"))
                 .as("a repeated erasure")
-                .hasSize(3);
+                .hasMessageContaining("stays pinned");
     }
 
     @Test

@@ -39,6 +39,7 @@ import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.PinSizes;
+import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.exec.Executors;
@@ -72,6 +73,7 @@ public final class PinAllocator implements Placement {
     private final Part<CopyCosts> costs;
     private final Part<PeerNames> names;
     private final Part<ReplicaController> departures;
+    private final Part<ReclaimableContent> trash;
     private volatile Supplier<List<AllocationFilter>> filters = List::of;
 
     /**
@@ -96,6 +98,7 @@ public final class PinAllocator implements Placement {
         costs = peer.part(CopyCosts.class);
         names = peer.part(PeerNames.class);
         departures = peer.part(ReplicaController.class);
+        trash = peer.part(ReclaimableContent.class);
     }
 
     /** Sets the source of the filters, which is asked at every allocation because filters come and go. */
@@ -189,8 +192,10 @@ public final class PinAllocator implements Placement {
         if (below.isEmpty() && !all.isEmpty()) {
             throw new ClusterException(
                     ErrorCode.STORAGE,
-                    PinErrors.DISK_FULL
-                            + ": every peer has reached its high-water mark (maintenance.sizes.high_water_percent); unpin content and collect garbage, or add storage");
+                    ReclaimableContent.withAdvice(
+                            PinErrors.DISK_FULL
+                                    + ": every peer has reached its high-water mark (maintenance.sizes.high_water_percent); unpin content and collect garbage, or add storage",
+                            trash.now()));
         }
         return below;
     }
@@ -287,7 +292,11 @@ public final class PinAllocator implements Placement {
                 AllocationRules.refusal(request, peers, peer).ifPresent(reason -> reasons.put(peer, reason));
             }
         }
-        return PeerShortage.describe(reasons, this::name);
+        String lacks = PeerShortage.describe(reasons, this::name);
+        boolean lacksSpace = reasons.values().stream().anyMatch(reason -> reason.contains("high-water mark"));
+        return lacksSpace
+                ? ReclaimableContent.withAdvice(lacks + " Add storage or unpin content", trash.now()) + "."
+                : lacks;
     }
 
     private String name(PeerId peer) {

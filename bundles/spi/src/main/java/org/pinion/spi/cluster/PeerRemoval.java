@@ -39,7 +39,7 @@ public interface PeerRemoval {
      * @param remaining pins that still depend on the peer's copy
      * @param underReplicated pins left with fewer complete copies than {@code replication_factor_min}
      * @param done whether the peer has been removed
-     * @param notice what stays behind on the peer, such as its trash; empty if nothing does or it is not known yet
+     * @param notice what else the operator should know; may be empty
      */
     record Progress(long moved, long remaining, long underReplicated, boolean done, String notice) {
         /** Progress without a notice. */

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.DocumentField;
 import org.pinion.toolkit.query.Query;
 
@@ -41,11 +42,57 @@ public final class TrashProtocol {
     public static final Query<Release, Released> EMPTY =
             new Query<>("trash.empty", Release.class, Released.class, Duration.ofHours(1));
 
+    /** Asks why a peer would keep the content of CIDs through a garbage collection. */
+    public static final Query<Lookup, Keepers> KEEPERS =
+            new Query<>("trash.keepers", Lookup.class, Keepers.class, Duration.ofMinutes(10));
+
+    /** Asks a leaving peer to pass those copies of a page of its trash on that only it has. */
+    public static final Query<HandOver, HandedOver> HAND_OVER =
+            new Query<>("trash.hand-over", HandOver.class, HandedOver.class, Duration.ofMinutes(1));
+
+    /** Asks a peer that stays which copies of a page of its trash only an unreachable leaving peer may have. */
+    public static final Query<HandOver, HandedOver> ONLY_COPIES =
+            new Query<>("trash.only-copies", HandOver.class, HandedOver.class, Duration.ofMinutes(1));
+
+    /** Asks a peer to take entries into its trash, and to fetch those that are {@link Entry#held}. */
+    public static final Query<Adopt, Adopted> ADOPT =
+            new Query<>("trash.adopt", Adopt.class, Adopted.class, Duration.ofSeconds(15));
+
     /** Asks an embedded node for free space on behalf of a repair, which its trash has to give up if necessary. */
     public static final Query<RepairSpace, Freed> GIVE_WAY =
             new Query<>("trash.give-way", RepairSpace.class, Freed.class, Duration.ofMinutes(10));
 
     private TrashProtocol() {}
+
+    /** The CIDs that a peer keeps. */
+    public record Keepers(List<Keeper> kept) {}
+
+    /** Why a peer keeps a CID. With {@code behind}, the unpin has not arrived there, or has only just. */
+    public record Keeper(Cid cid, String reason, boolean behind) {}
+
+    /** The entries {@code after} a CID, and the {@code takers} that stay in the cluster and are online. */
+    public record HandOver(
+            PeerId leaving,
+            List<PeerId> takers,
+            @DocumentField(optional = true) @Nullable Cid after) {}
+
+    /**
+     * The entries of a page that still depend on the leaving peer.
+     *
+     * @param copying those that a taker is fetching
+     * @param blocked those that no taker gets
+     * @param last where the next page begins; null at the end
+     */
+    public record HandedOver(
+            List<Cid> copying,
+            List<Cid> blocked,
+            @DocumentField(optional = true) @Nullable Cid last) {}
+
+    /** The entries of a leaving peer, for the {@code taker} that is asked. */
+    public record Adopt(long now, PeerId taker, List<Entry> entries) {}
+
+    /** The entries whose copies have not arrived yet, those that will not, and why one of these has failed. */
+    public record Adopted(List<Cid> fetching, List<Cid> failed, String error) {}
 
     /** How much of the node's capacity has to be free. */
     public record RepairSpace(long freeBytes) {}
@@ -59,7 +106,7 @@ public final class TrashProtocol {
             @DocumentField(optional = true) @Nullable List<String> kinds) {}
 
     /**
-     * Selects the {@code latest} unpins, or else the CIDs {@code after} one. Shards count only with {@code shards}. Pins whose owners are all of
+     * Selects the {@code latest} unpins, or else the CIDs {@code after} one. Pins whose owners are all of
      * the kinds in {@code withoutKinds} do not count, except at a peer of 0.3.0.
      */
     public record Find(
@@ -70,7 +117,7 @@ public final class TrashProtocol {
             boolean wholeName,
             boolean latest,
             int limit,
-            @DocumentField(optional = true) boolean shards,
+
             @DocumentField(optional = true) @Nullable Cid after,
             @DocumentField(optional = true) @Nullable List<String> withoutKinds) {}
 

@@ -45,7 +45,10 @@ class KeptContentTest {
     /** Returns what the collection says it has kept. */
     private String collect() {
         Program.Result result = cluster.peer(0).ctl("ipfs", "gc");
-        assertThat(result.expectSuccess()).doesNotContain("keep");
+        assertThat(result.exitCode() == 0)
+                .as(result.toString())
+                .isEqualTo(cluster.peers().stream().allMatch(TestPeer::isRunning));
+        assertThat(result.out()).doesNotContain("keep");
         return result.err();
     }
 
@@ -115,9 +118,13 @@ class KeptContentTest {
         ContentCluster.Content wanted = addAt(b);
         abandonAnUpload(a, raft, leased);
         a.ctl("pin", "rm", "--wait", leased.cid()).expectSuccess();
+        Program.Result erasure = a.ctl("trash", "empty", leased.cid());
+        assertThat(erasure.exitCode()).as(erasure.toString()).isNotZero();
+        assertThat(erasure.out()).contains("not erased: " + b.name() + " keeps " + leased.cid());
         assertThat(collect()).contains(b.name() + " keeps upload-lease", "gc end-leases " + b.name());
         assertThat(cluster.hasCopy(b, leased)).isTrue();
         a.ctl("gc", "end-leases", b.name()).expectSuccess();
+        a.ctl("trash", "empty", leased.cid()).expectSuccess();
         awaitErased(b, leased);
 
         Path file = Files.write(folder.resolve("part"), leased.bytes());

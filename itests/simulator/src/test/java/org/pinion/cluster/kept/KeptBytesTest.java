@@ -116,10 +116,7 @@ class KeptBytesTest {
 
         List.of(c, d).forEach(offline -> a.operator().lines("PeerDrain", "peer=" + offline.id));
         cluster.run(Duration.ofMinutes(1));
-        assertThat(kept())
-                .containsExactly(
-                        b + " trash 1000: ipfs-cluster-ctl trash empty", c + " unknown null:", d + " unknown null:");
-        b.operator().lines("TrashEmpty");
+
         assertThat(b.node.copies).isEmpty();
         assertThat(kept()).containsExactly(c + " unknown null:", d + " unknown null:");
         assertThat(a.get(ClusterHealth.class).problems())

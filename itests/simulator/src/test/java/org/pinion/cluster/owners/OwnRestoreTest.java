@@ -118,7 +118,7 @@ class OwnRestoreTest extends OwnersFixture {
         assertGone(X);
 
         cluster.commitTime = Duration.ofMillis(50);
-        List<CompletableFuture<List<String>>> restores = Stream.of(a, b)
+        List<CompletableFuture<List<String>>> restores = Stream.of(b, c)
                 .map(peer -> peer.process().call(() -> peer.as(ALICE).column("restored", "TrashRestore", "pin=" + X)))
                 .toList();
 

@@ -157,15 +157,6 @@ class RestoredOwnersTest extends OwnersFixture {
     }
 
     @Test
-    void aDrainSaysThatTheTrashStaysBehind() {
-        a.operator().pin(pin(X).withAllocations(List.of(c.id)));
-        store(X);
-        a.operator().unpin(X);
-        assertGone(X);
-        assertThat(drain(c)).contains("its trash has a copy of 1 removed pin", "trash restore");
-    }
-
-    @Test
     @Tag("slow")
     void pinsOfTheEarlierReleaseKeepAllTheirOwners() {
         a.operator().lines("NamePublish", "name=site", "cid=" + X);

@@ -275,16 +275,17 @@ class CtlTest {
         assertThat(ctl("health", "graph", "--file", file.toString()).out).isEmpty();
         assertThat(file).content().startsWith("digraph cluster {");
         assertThat(ctl("ipfs", "gc").out)
-                .isEqualTo("peer0          \n  > CIDs:\n    - " + MemoryCluster.cid("gone")
+                .startsWith("peer0          \n  > CIDs:\n    - " + MemoryCluster.cid("gone")
                         + "\n    - ERROR: locked\npeer1           | ERROR: dial failed\n  > CIDs:\n");
     }
 
     @Test
-    void aCollectionAtAPeerThatCannotListKeptContentSucceedsAndSaysSo() {
+    void aCollectionFailsIfAPeerDidAndSaysThatKeptContentIsUnknown() {
         Run run = ctl("ipfs", "gc");
 
-        assertThat(run.code).isZero();
-        assertThat(run.err).contains("may keep unpinned content", "IPFS Cluster");
+        assertThat(run.code).isEqualTo(23);
+        assertThat(run.err)
+                .contains("may keep unpinned content", "IPFS Cluster", "the garbage of peer0, peer1 was not collected");
     }
 
     @Test

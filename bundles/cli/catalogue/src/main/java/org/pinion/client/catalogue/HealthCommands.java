@@ -19,7 +19,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import org.pinion.client.Bandwidth;
 import org.pinion.client.ClusterTroubles;
 import org.pinion.client.GraphDot;
@@ -127,7 +129,8 @@ final class HealthCommands {
                         """
                         Removes unpinned blocks from the IPFS nodes of all peers, or of the contacted peer with \
                         --local, and prints what was removed. The trash stays; "trash empty" gives it up. Standard error then shows the \
-                        unpinned content that each peer has kept, as "ipfs kept" lists it.
+                        unpinned content that each peer has kept, as "ipfs kept" lists it. The command exits with 23 if a member is \
+                        offline or could not collect.
                         """,
                         List.of(Example.of("{} --local", "runs garbage collection on the contacted peer's IPFS node")),
                         List.of(Option.flag("run on the contacted peer only", "local")),
@@ -217,8 +220,19 @@ final class HealthCommands {
     private static void collect(CommandRun call) {
         List<RepoGc> results = call.health().collectGarbage(call.flag("local"));
         call.print(call.encoding().isJson() ? call.json().collected(results) : TextRenderer.collected(results));
+        Set<String> skipped = new TreeSet<>();
+        results.stream()
+                .filter(result -> !result.error().isEmpty()
+                        || result.keys().stream().anyMatch(key -> !key.error().isEmpty()))
+                .forEach(result ->
+                        skipped.add(result.peername().isEmpty() ? String.valueOf(result.peer()) : result.peername()));
         if (call instanceof ClientRun run) {
-            KeptBytesNotes.print(run, call.flag("local"));
+            skipped.addAll(KeptBytesNotes.print(run, call.flag("local"), results));
+        }
+        if (!skipped.isEmpty()) {
+            throw call.partial(
+                    "the garbage of " + String.join(", ", skipped)
+                            + " was not collected, so unpinned content may still be there; run this command again when that is fixed");
         }
     }
 }

@@ -13,22 +13,35 @@
  */
 package org.pinion.client.catalogue;
 
+import java.util.List;
 import org.pinion.client.ApiException;
 import org.pinion.json.model.gc.PeerKeptBytes;
+import org.pinion.spi.RepoGc;
 
 /** Shows what a garbage collection has kept. It uses standard error, because scripts read the reference's format from standard output. */
 final class KeptBytesNotes {
     private KeptBytesNotes() {}
 
-    /** Prints nothing if no peer keeps anything. The collection has succeeded, so a failure here is only a note. */
-    static void print(ClientRun run, boolean local) {
+    /**
+     * Prints nothing if no peer keeps anything. The blocks are removed by now, so a failure here is only a note.
+     *
+     * @return the names of the members that are not among the results, because they are offline
+     */
+    static List<String> print(ClientRun run, boolean local, List<RepoGc> results) {
         try {
-            run.client().usage().kept(local).stream()
+            List<PeerKeptBytes> rows = run.client().usage().kept(local);
+            rows.stream()
                     .filter(row -> !row.kind().equals(PeerKeptBytes.NONE))
                     .flatMap(row -> row.message().lines())
                     .forEach(run::note);
+            return rows.stream()
+                    .filter(row ->
+                            results.stream().noneMatch(result -> row.peer().equals(result.peer())))
+                    .map(PeerKeptBytes::peername)
+                    .toList();
         } catch (ApiException e) {
             run.note("The peers may keep unpinned content: " + e.getMessage());
+            return List.of();
         }
     }
 }

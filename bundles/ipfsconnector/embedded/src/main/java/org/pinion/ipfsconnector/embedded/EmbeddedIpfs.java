@@ -111,6 +111,7 @@ import org.pinion.spi.replication.PushStream;
 import org.pinion.spi.replication.PushTicket;
 import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.internal.NodeReceipts;
+import org.pinion.toolkit.internal.UnpinnedBlocks;
 
 /**
  * An in-process IPFS node. It has its own libp2p host on the public network, stores blocks and pins in the peer's
@@ -248,7 +249,9 @@ public final class EmbeddedIpfs
                 executors);
         isOpen = true;
         leases = new BlockLeaseService(repos, guards, parts, executors);
-        parts.provide(KeptBytesSource.class, new KeptBlocksSource(repos::get, executors));
+        KeptBlocksSource kept = new KeptBlocksSource(repos::get, executors);
+        parts.provide(KeptBytesSource.class, kept);
+        parts.provide(UnpinnedBlocks.class, kept);
         parts.provide(NodePinIndex.class, index);
         receipts = parts.provide(NodeReceipts.class, new ReceiptService(repos, guards, intake, this));
         localPins = parts.provide(LocalPins.class, local);

@@ -45,6 +45,7 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.toolkit.internal.UnpinnedBlocks;
 
 /** The node frees space by itself. Its store takes 100 blocks of 1,000 bytes. */
 class AutomaticGcTest {
@@ -373,6 +374,24 @@ class AutomaticGcTest {
         unpinned(node, blocks(3));
         assertThat(node.collect()).hasSize(3);
         assertThat(node.hasAll(kept)).isTrue();
+    }
+
+    @Test
+    void contentIsReportedAsKeptWhileAPinContainsItOrAnAddHoldsOneOfItsBlocks() throws Exception {
+        start(0);
+        List<Block> file = TestNode.deepFile(1, 2_000);
+        Cid root = node.put(file);
+        Cid chunk = file.get(0).cid();
+        node.pin(root);
+        UnpinnedBlocks blocks = node.services.part(UnpinnedBlocks.class).get();
+        assertThat(blocks.keepers(List.of(chunk))).containsEntry(chunk, "it is a part of the pin " + root);
+
+        node.ipfs.unpin(root).join();
+        try (Keep add = node.ipfs.keep()) {
+            node.ipfs.put(file.subList(0, 1), add);
+            assertThat(blocks.keepers(List.of(root))).containsOnlyKeys(root);
+        }
+        assertThat(blocks.keepers(List.of(root, chunk))).isEmpty();
     }
 
     @Test

@@ -28,7 +28,6 @@ import org.pinion.json.model.repair.RepairStatus;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.control.RepairJobs;
 import org.pinion.maintenance.repair.control.StatusDocuments;
-import org.pinion.maintenance.repair.drain.TrashNotice;
 import org.pinion.maintenance.repair.peers.Departure;
 import org.pinion.maintenance.repair.peers.PeerStates;
 import org.pinion.spi.ClusterException;
@@ -67,7 +66,7 @@ final class RepairCommands {
 
     RepairStatus status() {
         StatusDocuments.Report report = documents.ofCluster();
-        List<PeerState> peers = report.peers().stream().map(this::withTrash).toList();
+
         return new RepairStatus(
                 report.state(),
                 report.holdReason(),
@@ -82,11 +81,11 @@ final class RepairCommands {
                 report.pinsWithoutTarget(),
                 report.pinsMoved(),
                 report.bytesMoved(),
-                peers,
-                describe(report, peers));
+                report.peers(),
+                describe(report));
     }
 
-    private static String describe(StatusDocuments.Report report, List<PeerState> peers) {
+    private static String describe(StatusDocuments.Report report) {
         StringJoiner reasons = new StringJoiner(", ", " (", ")").setEmptyValue("");
         report.waiting().forEach((reason, pins) -> reasons.add(reason + " " + pins));
         StringJoiner lines = new StringJoiner("\n")
@@ -97,7 +96,7 @@ final class RepairCommands {
                 .add("Waiting: " + ReportTexts.pins(report.pinsWaiting()) + reasons)
                 .add("Without a target: " + ReportTexts.pins(report.pinsWithoutTarget()))
                 .add("Moved by this controller: " + amount(report.pinsMoved(), report.bytesMoved()));
-        peers.stream()
+        report.peers().stream()
                 .filter(peer -> !peer.message().isEmpty())
                 .forEach(peer -> lines.add("Peer " + peer.name() + " (" + peer.state() + "): " + peer.message()));
         return lines.toString();
@@ -116,13 +115,7 @@ final class RepairCommands {
     }
 
     List<PeerState> peers() {
-        return documents.ofCluster().peers().stream().map(this::withTrash).toList();
-    }
-
-    /** Adds what "safe to remove" does not cover to the message of a peer. */
-    private PeerState withTrash(PeerState row) {
-        String notice = row.safeToRemove() ? TrashNotice.of(parts, row.peer()) : "";
-        return notice.isEmpty() ? row : row.withMessage(row.message() + "; " + notice);
+        return documents.ofCluster().peers();
     }
 
     PeerState resume(String idOrName) {
@@ -165,7 +158,7 @@ final class RepairCommands {
                 pause(FIRST_REPORT_POLL);
                 Optional<PeerState> report = documents.drainOf(peer, state);
                 if (report.isPresent()) {
-                    return withTrash(report.get());
+                    return report.get();
                 }
             }
         } catch (ClusterException e) {
@@ -231,7 +224,7 @@ final class RepairCommands {
                 first = false;
                 Optional<PeerState> report = poll(misses >= MAX_MISSES);
                 if (report.isPresent()) {
-                    return withTrash(checked(report.get()));
+                    return checked(report.get());
                 }
             }
             return null;

@@ -243,6 +243,17 @@ final class ClusterTrash {
         return released;
     }
 
+    /** Why the members would keep the content of some CIDs through a garbage collection. */
+    Map<PeerId, List<TrashProtocol.Keeper>> keepers(List<Cid> cids) {
+        Map<PeerId, List<TrashProtocol.Keeper>> keepers = new LinkedHashMap<>();
+        for (int from = 0; from < cids.size(); from += PAGE) {
+            askAll(TrashProtocol.KEEPERS, new TrashProtocol.Lookup(clock.millis(), slice(cids, from)))
+                    .forEach((peer, response) -> keepers.computeIfAbsent(peer, first -> new ArrayList<>())
+                            .addAll(response.kept()));
+        }
+        return keepers;
+    }
+
     static Released sum(Released one, Released other) {
         return new Released(one.entries() + other.entries(), one.copies() + other.copies());
     }

@@ -38,6 +38,7 @@ import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.RemovedPins;
+import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashRetention;
 import org.pinion.toolkit.table.PolicyGate;
 
@@ -103,6 +104,26 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
     String amount() {
         TrashStore store = opened;
         return store == null || store.size() == 0 ? "" : store.amount();
+    }
+
+    /** An entry as it is sent to a peer whose clock shows {@code nowMillis}. */
+    TrashProtocol.Entry encode(TrashEntry entry, long nowMillis, boolean held) {
+        return new TrashProtocol.Entry(
+                codec.get().encode(entry.pin()),
+                entry.unpinnedMillis() + nowMillis - executors.clock().millis(),
+                nowMillis + retention.toMillis() - (store().uptimeMillis() - entry.uptimeMillis()),
+                entry.bytes(),
+                held);
+    }
+
+    /** The reverse of {@link #encode}. The entry expires no earlier than at its sender, unless the retention is shorter here. */
+    TrashEntry decode(TrashProtocol.Entry sent, long nowMillis) {
+        long age = Math.max(0, retention.toMillis() - (sent.expires() - nowMillis));
+        return new TrashEntry(
+                codec.get().decode(sent.pin()),
+                sent.unpinned() - nowMillis + executors.clock().millis(),
+                Math.max(0, store().uptimeMillis() - age),
+                sent.bytes());
     }
 
     boolean isPinned(Cid cid) {

@@ -14,16 +14,23 @@
 package org.pinion.maintenance.trash;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.pinion.common.Waits;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.UnpinnedBlocks;
 
 /** Asks this peer's IPFS node about the copies in the trash. Any thread; blocks. */
 final class NodeCopies {
@@ -34,10 +41,12 @@ final class NodeCopies {
 
     private final Part<IpfsConnector> node;
     private final Part<IpfsBlocks> blocks;
+    private final Part<UnpinnedBlocks> unpinned;
 
     NodeCopies(Parts parts) {
         node = parts.of(IpfsConnector.class);
         blocks = parts.of(IpfsBlocks.class);
+        unpinned = parts.of(UnpinnedBlocks.class);
     }
 
     /** Whether the node has the pin, and so all of its blocks. */
@@ -45,6 +54,25 @@ final class NodeCopies {
         return pin.type() != PinType.META
                 && Waits.awaitOrCancel(node.get().pinStatus(pin), WAIT, "asking the IPFS node for " + pin.cid())
                         .isPinned(pin.maxDepth());
+    }
+
+    /** Why the node would keep the content of some CIDs through a garbage collection. Kubo tells only of its pins. */
+    Map<Cid, String> keepers(List<Cid> cids) {
+        UnpinnedBlocks embedded = unpinned.now();
+        Map<Cid, String> keepers = new HashMap<>(embedded == null ? Map.of() : embedded.keepers(cids));
+        for (Cid cid : cids) {
+            if (isHeld(Pin.of(cid, PinOptions.NONE))
+                    || isHeld(Pin.of(
+                            cid, PinOptions.builder().mode(PinMode.DIRECT).build()))) {
+                keepers.put(cid, "its IPFS node still has the pin, and \"ipfs kept\" shows why");
+            }
+        }
+        return keepers;
+    }
+
+    /** Pins a copy on the node. */
+    CompletableFuture<Void> fetch(Pin pin) {
+        return node.get().pin(pin);
     }
 
     /** About how many bytes releasing an entry frees on this peer. */

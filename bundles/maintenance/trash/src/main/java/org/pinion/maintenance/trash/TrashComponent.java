@@ -35,6 +35,7 @@ import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.toolkit.internal.RetainedContent;
+import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashRetention;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.table.PolicyGate;
@@ -71,7 +72,13 @@ public final class TrashComponent {
         parts.provide(FigureSource.class, this::figures);
         parts.provide(EndpointProvider.class, endpoints);
         parts.provide(RetainedContent.class, endpoints);
-        new TrashQueries(executors.clock(), parts, trash, releases, copies).answer(new Queries(parts));
+        Queries queries = new Queries(parts);
+        new TrashQueries(executors.clock(), parts, trash, releases, copies).answer(queries);
+        TrashHandOver handOver = new TrashHandOver(executors.clock(), parts, trash, copies);
+        queries.answer(TrashProtocol.HAND_OVER, (caller, request) -> handOver.handOver(request));
+        queries.answer(TrashProtocol.ONLY_COPIES, (caller, request) -> handOver.check(request));
+        TrashAdoption adoption = new TrashAdoption(executors, parts, trash, copies, jobs::changed);
+        queries.answer(TrashProtocol.ADOPT, (caller, request) -> adoption.adopt(request));
         jobs.reconfigure();
         policy.start(executors, jobs::reconfigure);
     }

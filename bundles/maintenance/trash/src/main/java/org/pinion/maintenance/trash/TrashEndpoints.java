@@ -188,7 +188,7 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                                 .describedAs("""
                                         The next garbage collection frees the space. Emptying sharded content also removes the shards that it \
                                         shares with other content in the trash.
-                                        A key is erased with its overwritten content and the parts of its uploads. The last lines name whatever still has the bytes.
+                                        A key is erased with its overwritten content and the parts of its uploads. If a peer does not respond, or anything still has the bytes, the last lines name it and the command fails.
                                         """)
                                 .example("{} thesis", "gives up that pin, so that its space can be freed")
                                 .shownAs("{message}"))
@@ -396,11 +396,9 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
         TrashScope scope = scope(call, true, new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, "", false));
         ClusterTrash cluster = scope.cluster();
         TrashErasure erasure = new TrashErasure(scope, new TrashedShards(cluster, part(PinState.class), copies), parts);
-        if (arguments.isEmpty()) {
-            erasure.eraseAll();
-            return emptied(cluster, cluster.empty(null), List.of());
-        }
-        Map<PeerId, Released> released = erasure.erase(selection(scope, call).resolve(arguments, true));
+        Map<PeerId, Released> released = arguments.isEmpty()
+                ? erasure.eraseAll()
+                : erasure.erase(selection(scope, call).resolve(arguments, true));
         return emptied(cluster, released, erasure.kept());
     }
 
@@ -423,6 +421,12 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                             ErrorCode.UNAVAILABLE,
                             "the trash was not emptied on " + String.join(", ", cluster.silentPeers())
                                     + "; run the command again later");
+                }
+                if (!kept.isEmpty()) {
+                    throw new ClusterException(
+                            ErrorCode.BAD_REQUEST,
+                            "the trash has given the content up, but not all of it is erased: "
+                                    + ReportTexts.firstOf(kept, 3));
                 }
                 return null;
             }

@@ -14,7 +14,6 @@
 package org.pinion.maintenance.trash;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
@@ -39,13 +40,17 @@ import org.pinion.toolkit.internal.OwnerLookup;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.text.ReportTexts;
 
-/** One {@code trash empty} of some pins or labels. It gives up their claims, their pins and their parts. For one thread; blocks. */
+/** One {@code trash empty}. It gives up claims, their pins and their parts, and then asks each peer whether it still keeps them. For one thread; blocks. */
 final class TrashErasure {
     private static final int MAX_KEPT = 20;
     /** The CIDs that are collected before the peers are told. */
     private static final int BATCH = 4_096;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Together about five seconds, in which an unpin reaches every peer and a receipt ends. */
+    private static final List<Duration> RETRY_PAUSES =
+            Stream.of(100, 400, 1_500, 3_000).map(Duration::ofMillis).toList();
 
     private final TrashScope scope;
     private final TrashedShards shards;
@@ -74,10 +79,19 @@ final class TrashErasure {
         return released;
     }
 
-    /** Gives up all claims that have ended, and the links to them. The caller then empties the trash. */
-    void eraseAll() {
+    /** Gives up all claims that have ended, the links to them, and the whole trash. Returns what each peer has released. */
+    Map<PeerId, TrashProtocol.Released> eraseAll() {
         Optional.ofNullable(scope.history()).ifPresent(ClaimHistory::eraseAll);
         var unused = unpin(linksTo(null));
+        // A peer that is behind lacks the latest unpins, and would put them into its trash afterwards.
+        TrashFilter all = new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, "", false);
+        scope.cluster()
+                .latest(all, ClusterTrash.PAGE)
+                .pins()
+                .forEach(found -> pending.put(found.pin().cid(), TrashText.label(found.pin())));
+        released.putAll(scope.cluster().empty(null));
+        confirm(TrashProtocol.Keeper::behind);
+        return released;
     }
 
     /** Ends the share links to erased content, and returns the pins that they have kept. */
@@ -139,18 +153,48 @@ final class TrashErasure {
     private void flush() {
         linksTo(Set.copyOf(pending.keySet())).forEach(cid -> pending.putIfAbsent(cid, "the shared content " + cid));
         unpin(pending.keySet()).forEach(cid -> keep(pending.get(cid) + " stays pinned for " + owners(cid)));
-        List<Cid> cids = new ArrayList<>();
+
         for (TrashedPin found :
                 scope.cluster().lookup(List.copyOf(pending.keySet())).values()) {
             if (found.pin().type() == PinType.META) {
                 shards.parts(found.pin())
                         .found()
-                        .forEach(part -> cids.add(part.pin().cid()));
+                        .forEach(part -> pending.putIfAbsent(
+                                part.pin().cid(),
+                                "a shard of " + pending.get(found.pin().cid())));
             }
         }
-        cids.addAll(pending.keySet());
+        empty(List.copyOf(pending.keySet()));
+        confirm(any -> true);
         pending.clear();
+    }
+
+    private void empty(List<Cid> cids) {
         scope.cluster().empty(cids).forEach((peer, some) -> released.merge(peer, some, ClusterTrash::sum));
+    }
+
+    /** Empties the pending CIDs again while a peer keeps them, and notes those that stay. */
+    private void confirm(Predicate<TrashProtocol.Keeper> counts) {
+        List<Cid> open = pending.keySet().stream()
+                .filter(cid -> !shards.state().contains(cid))
+                .toList();
+        for (int round = 0; ; round++) {
+            Map<PeerId, List<TrashProtocol.Keeper>> keepers = scope.cluster().keepers(open);
+            keepers.values().forEach(ofPeer -> ofPeer.removeIf(counts.negate()));
+            open = keepers.values().stream()
+                    .flatMap(List::stream)
+                    .map(TrashProtocol.Keeper::cid)
+                    .distinct()
+                    .toList();
+            if (open.isEmpty() || round == RETRY_PAUSES.size()) {
+                keepers.forEach((peer, ofPeer) ->
+                        ofPeer.forEach(keeper -> keep(scope.cluster().name(peer) + " keeps " + pending.get(keeper.cid())
+                                + ": " + TrashText.oneLine(keeper.reason()))));
+                return;
+            }
+            Waits.pause(RETRY_PAUSES.get(round), new CompletableFuture<>());
+            empty(open);
+        }
     }
 
     private String owners(Cid cid) {

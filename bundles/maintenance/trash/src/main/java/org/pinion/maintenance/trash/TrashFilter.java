@@ -73,7 +73,7 @@ record TrashFilter(long sinceMillis, long untilMillis, String name, boolean whol
 
     TrashProtocol.Find request(long nowMillis, boolean latest, int limit, @Nullable Cid after) {
         return new TrashProtocol.Find(
-                nowMillis, sinceMillis, untilMillis, name, wholeName, latest, limit, false, after, withoutKinds);
+                nowMillis, sinceMillis, untilMillis, name, wholeName, latest, limit, after, withoutKinds);
     }
 
     boolean matches(Pin pin, long unpinnedMillis) {

@@ -18,16 +18,17 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinCodec;
 import org.pinion.toolkit.internal.ClaimHistory;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.query.Queries;
@@ -44,7 +45,7 @@ final class TrashQueries {
     private final LocalTrash trash;
     private final TrashReleaseJob releases;
     private final NodeCopies copies;
-    private final Part<PinCodec> codec;
+
     private final Part<ClaimHistory> history;
 
     TrashQueries(InstantSource clock, Parts parts, LocalTrash trash, TrashReleaseJob releases, NodeCopies copies) {
@@ -52,7 +53,7 @@ final class TrashQueries {
         this.trash = trash;
         this.releases = releases;
         this.copies = copies;
-        codec = parts.of(PinCodec.class);
+
         history = parts.of(ClaimHistory.class);
     }
 
@@ -64,6 +65,7 @@ final class TrashQueries {
         queries.answer(TrashProtocol.FIND, (caller, request) -> find(request));
         queries.answer(TrashProtocol.LOOKUP, (caller, request) -> lookup(request));
         queries.answer(TrashProtocol.EMPTY, (caller, request) -> empty(request));
+        queries.answer(TrashProtocol.KEEPERS, (caller, request) -> keepers(request.cids()));
     }
 
     private TrashProtocol.Matches find(TrashProtocol.Find request) {
@@ -78,7 +80,7 @@ final class TrashQueries {
         boolean more = false;
         try (Cursor<TrashEntry> all = byIndex ? store.latest(filter) : store.candidates(filter, request.after())) {
             for (TrashEntry entry = all.next(); entry != null; entry = all.next()) {
-                if (!(entry.isWhole() || (request.shards() && entry.pin().type() == PinType.SHARD))
+                if (!entry.isWhole()
                         || !filter.matches(entry.pin(), entry.unpinnedMillis())
                         || trash.isPinned(entry.cid())) {
                     continue;
@@ -102,7 +104,6 @@ final class TrashQueries {
 
     private TrashProtocol.Entries lookup(TrashProtocol.Lookup request) {
         long now = request.now();
-        long offset = now - clock.millis();
         TrashStore store = trash.update(request.cids());
         List<TrashProtocol.Entry> entries = new ArrayList<>();
         long bytes = 0;
@@ -114,17 +115,29 @@ final class TrashQueries {
             done++;
             TrashEntry entry = store.get(cid);
             if (entry != null && !trash.isPinned(cid)) {
-                byte[] pin = codec.get().encode(entry.pin());
-                bytes += pin.length;
-                entries.add(new TrashProtocol.Entry(
-                        pin,
-                        entry.unpinnedMillis() + offset,
-                        now + trash.retention().toMillis() - (store.uptimeMillis() - entry.uptimeMillis()),
-                        entry.bytes(),
-                        copies.isHeld(entry.pin())));
+                TrashProtocol.Entry sent = trash.encode(entry, now, copies.isHeld(entry.pin()));
+                bytes += sent.pin().length;
+                entries.add(sent);
             }
         }
         return new TrashProtocol.Entries(entries, done);
+    }
+
+    private TrashProtocol.Keepers keepers(List<Cid> cids) {
+        // Content passes from the pin set to the trash and then to the garbage, so it is looked for in that order.
+        Set<Cid> behind = cids.stream().filter(trash::isPinned).collect(Collectors.toSet());
+        TrashStore store = trash.update(cids);
+        Map<Cid, String> kept = copies.keepers(cids);
+        List<TrashProtocol.Keeper> keepers = new ArrayList<>();
+        for (Cid cid : cids) {
+            if (behind.contains(cid) || store.get(cid) != null) {
+                keepers.add(new TrashProtocol.Keeper(
+                        cid, "the unpin has not reached that peer in time; run this command again", true));
+            } else if (kept.containsKey(cid)) {
+                keepers.add(new TrashProtocol.Keeper(cid, kept.get(cid), false));
+            }
+        }
+        return new TrashProtocol.Keepers(keepers);
     }
 
     private TrashProtocol.Released empty(TrashProtocol.Release request) {

@@ -28,6 +28,8 @@ import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
@@ -186,6 +188,9 @@ record TrashSelection(TrashScope scope, PinState state, Function<String, Cid> pa
             return resolve(List.of(paths.apply(argument).toString()), isErasing).get(0);
         }
         return found.or(() -> label.prefix(!isErasing).flatMap(prefix -> below(label, prefix, isErasing)))
+                // A peer may keep content that no trash has, so the erasure of a CID is checked all the same.
+                .or(() -> cid.filter(any -> isErasing)
+                        .map(root -> Target.of(new TrashedPin(Pin.of(root, PinOptions.NONE), 0, 0, -1, List.of()))))
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND,
                         "the trash has no pin with the CID or name \"" + argument + "\"" + scope.doubts()

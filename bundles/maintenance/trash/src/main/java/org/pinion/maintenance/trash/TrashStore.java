@@ -272,15 +272,9 @@ final class TrashStore {
             journal.forgetRemoval(batch, cid);
             if (UnpinHolds.of(store, cid) != UnpinHolds.Hold.KEPT) {
                 TrashEntry former = get(cid);
-                if (former == null) {
-                    added++;
-                } else {
-                    stageRemoval(batch, former);
-                    change = change.plus(former.bytes(), -1);
-                }
-                TrashEntry entry = new TrashEntry(pin, nowMillis, uptime, sizes.applyAsLong(cid));
-                stage(batch, entry);
-                change = change.plus(entry.bytes(), 1);
+                added += former == null ? 1 : 0;
+                change = change.plus(
+                        stage(batch, former, new TrashEntry(pin, nowMillis, uptime, sizes.applyAsLong(cid))));
             }
         }
         if (!batch.isEmpty()) {
@@ -288,6 +282,22 @@ final class TrashStore {
             size += added;
             addToVolume(change);
         }
+    }
+
+    /** Durably stores the entries of a leaving peer, in place of those with the same CIDs. */
+    synchronized void put(Collection<TrashEntry> entries) {
+        WriteBatch batch = new WriteBatch(Purpose.RECORDS);
+        long added = 0;
+        Volume change = Volume.NONE;
+        for (TrashEntry entry : entries) {
+            TrashEntry former = get(entry.cid());
+            added += former == null ? 1 : 0;
+            change = change.plus(stage(batch, former, entry));
+            oldestUptimeMillis = Math.min(oldestUptimeMillis, entry.uptimeMillis());
+        }
+        store.write(withClock(batch, size + added, change), Datastore.Durability.SYNC);
+        size += added;
+        addToVolume(change);
     }
 
     /** Deletes journal entries without adopting them, which a disk allows that is too full for anything but deletions. */
@@ -355,10 +365,17 @@ final class TrashStore {
         return removed;
     }
 
-    private void stage(WriteBatch batch, TrashEntry entry) {
+    /** Stages an entry in place of the former one, and returns how that changes the volume. */
+    private Volume stage(WriteBatch batch, @Nullable TrashEntry former, TrashEntry entry) {
+        Volume change = Volume.NONE.plus(entry.bytes(), 1);
+        if (former != null) {
+            stageRemoval(batch, former);
+            change = change.plus(former.bytes(), -1);
+        }
         batch.put(ENTRIES, entry.cid(), encode(entry));
         batch.mark(AGES, Map.entry(entry.uptimeMillis(), entry.cid()));
         TrashIndex.put(batch, entry);
+        return change;
     }
 
     private static void stageRemoval(WriteBatch batch, TrashEntry entry) {

@@ -165,7 +165,7 @@ public final class Blockstore {
     }
 
     /** Whether the datastore keeps a block because its pin may have been lost with the index. */
-    boolean isRecovered(Multihash hash) {
+    public boolean isRecovered(Multihash hash) {
         return adoption.isRecovered(hash);
     }
 

@@ -15,10 +15,21 @@ package org.pinion.ipfsconnector.embedded.gc;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.PendingPinHolds;
+import org.pinion.ipfsconnector.embedded.pinstore.PinScan;
+import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.multiformats.Cid;
@@ -29,9 +40,10 @@ import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.internal.KeptTally;
+import org.pinion.toolkit.internal.UnpinnedBlocks;
 
 /** Reports the blocks that this node keeps without a pin. Any thread. */
-public final class KeptBlocksSource implements KeptBytesSource {
+public final class KeptBlocksSource implements KeptBytesSource, UnpinnedBlocks {
     private static final String END_LEASES = "ipfs-cluster-ctl gc end-leases " + KeptBytes.THIS_PEER;
     private static final String RELEASE_DISKS = "ipfs-cluster-ctl disks release  # on " + KeptBytes.THIS_PEER;
 
@@ -76,6 +88,44 @@ public final class KeptBlocksSource implements KeptBytesSource {
                     "ipfs-cluster-ctl ipfs gc"));
         }
         return kept;
+    }
+
+    @Override
+    public Map<Cid, String> keepers(List<Cid> roots) {
+        NodeRepo repo = repos.get();
+        Blockstore store = repo.blocks();
+        store.pendingPins().expire();
+        Set<Multihash> receipted = new HashSet<>();
+        boolean receiptsAreReadable = store.receipts().markAll(block -> receipted.add(block.multihash()));
+        Predicate<Cid> isHeld = block -> !receiptsAreReadable
+                || receipted.contains(block.multihash())
+                || store.holds().isHeld(block)
+                || store.pendingPins().isPending(block)
+                || store.isRecovered(block.multihash());
+        Map<Cid, String> keepers = new HashMap<>();
+        for (Cid root : roots) {
+            if (store.recordedEntry(root.multihash()) != null) {
+                keeper(repo, root, isHeld).ifPresent(reason -> keepers.put(root, reason));
+            }
+        }
+        return keepers;
+    }
+
+    private static Optional<String> keeper(NodeRepo repo, Cid root, Predicate<Cid> isHeld) {
+        Function<Cid, Optional<PinStore.Root>> pinOf =
+                block -> repo.pins().index().findPin(block, any -> true);
+        Optional<PinStore.Root> parent = pinOf.apply(root);
+        if (parent.isPresent()) {
+            return Optional.of("it is a part of the pin " + parent.get().cid());
+        }
+        AtomicBoolean found = new AtomicBoolean();
+        Consumer<Cid> visitor = block -> found.set(found.get()
+                || (isHeld.test(block)
+                        && repo.blocks().recordedEntry(block.multihash()) != null
+                        && pinOf.apply(block).isEmpty()));
+        var unused = new PinScan(repo.blocks(), visitor).skippingRawBlocks().scan(new PinStore.Root(root, -1));
+        return Optional.of("an upload, an add or a recovery holds its blocks, and \"ipfs kept\" shows how to end that")
+                .filter(reason -> found.get());
     }
 
     private List<KeptBytes> leases(Blockstore store) {

@@ -205,7 +205,8 @@ public final class StatusDocuments {
     /** Why a drain is stalled, with the next step. */
     public static String describeStall(DrainReport report) {
         return ReportTexts.pins(report.blocked()) + " cannot be moved, for example " + report.example()
-                + ". Add a peer, free some space, lower the replication factor or mount a failed disk; \"ipfs-cluster-ctl status CID\" shows failures";
+                + ". Add a peer, free some space, lower the replication factor or mount a failed disk; \"ipfs-cluster-ctl status CID\" shows failures."
+                + " If it is in the trash, \"trash empty CID\" gives it up";
     }
 
     private static String describeDrain(DrainReport report, String hold, boolean live) {

@@ -41,12 +41,13 @@ import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.spi.state.PinChanges;
+import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.job.GroupScan;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**
  * One pass that finds the pins that still depend on a leaving peer: those allocated to it, those that it retains, and those
- * that are allocated everywhere. It changes nothing, and works in batches. Blocks; not thread-safe.
+ * that are allocated everywhere. It changes no pin, and works in batches. When no pin is left, it has the peer hand its trash over. Blocks; not thread-safe.
  */
 public final class DrainAudit implements AutoCloseable {
     private static final int BATCH = 64;
@@ -82,7 +83,8 @@ public final class DrainAudit implements AutoCloseable {
         RETAINED,
         EVERYWHERE,
         ALLOCATED,
-        CHANGED
+        CHANGED,
+        TRASH
     }
 
     private final RepairParts parts;
@@ -93,6 +95,7 @@ public final class DrainAudit implements AutoCloseable {
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
     private final Iterator<Cid> listed;
     private final Set<Cid> unsafeEverywhere = new HashSet<>();
+    private final TrashPass trash;
     private GroupScan pins;
     private Phase phase = Phase.RETAINED;
     private PinChanges.@Nullable Position position;
@@ -105,6 +108,7 @@ public final class DrainAudit implements AutoCloseable {
         this.peer = peer;
         this.cluster = cluster;
         this.scope = scope;
+        trash = new TrashPass(parts, peer, cluster, true);
         listed = scope.everywhere.iterator();
         pins = parts.scans.pins(group -> group.key().isEverywhere());
         others = witnesses(parts, peer, cluster);
@@ -141,7 +145,14 @@ public final class DrainAudit implements AutoCloseable {
             case EVERYWHERE -> takeEverywhere(batch);
             case ALLOCATED -> takeAllocated(batch);
             case CHANGED -> {
-                return remaining() == 0 && followChanges();
+                if (remaining() == 0 && !followChanges()) {
+                    phase = Phase.TRASH;
+                }
+                return remaining() == 0
+                        && (phase == Phase.CHANGED || cluster.live().contains(peer));
+            }
+            case TRASH -> {
+                return takeTrash();
             }
         }
         batch.forEach((pin, outcome) -> count(pin, RepairParts.await(outcome)));
@@ -156,6 +167,17 @@ public final class DrainAudit implements AutoCloseable {
     String progress() {
         return ReportTexts.pins(
                         counts.values().stream().mapToLong(Long::longValue).sum()) + " checked for " + parts.name(peer);
+    }
+
+    /** Returns whether another page follows. */
+    private boolean takeTrash() {
+        TrashProtocol.HandedOver page = trash.next();
+        counts.merge(Outcome.COPYING, (long) page.copying().size(), Long::sum);
+        counts.merge(Outcome.BLOCKED, (long) page.blocked().size(), Long::sum);
+        if (example == null && !page.blocked().isEmpty()) {
+            example = page.blocked().get(0);
+        }
+        return !trash.isDone();
     }
 
     private void takeRetained(Map<Pin, CompletionStage<Outcome>> batch) {

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.drain.DrainAudit;
+import org.pinion.maintenance.repair.drain.TrashPass;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -37,7 +39,7 @@ import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.toolkit.job.Scan;
 import org.pinion.toolkit.text.ReportTexts;
 
-/** Refuses the removal of an unreachable peer that may have the only copy of a pin. It changes nothing. Blocks; not thread-safe. */
+/** Refuses the removal of an unreachable peer that may have the only copy of a pin, or of one in the trash. It changes nothing. Blocks; not thread-safe. */
 final class OnlyCopyCheck implements PeerEvacuation.Job {
     /** How long the copies of a pin that has just been added may take. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -53,6 +55,7 @@ final class OnlyCopyCheck implements PeerEvacuation.Job {
 
     private long batchNanos;
     private boolean scanned;
+    private @Nullable TrashPass trash;
 
     OnlyCopyCheck(Evacuations context, PeerId peer) {
         this.context = context;
@@ -63,6 +66,10 @@ final class OnlyCopyCheck implements PeerEvacuation.Job {
 
     @Override
     public Duration advance() {
+        if (scanned && doubtful.isEmpty()) {
+            checkTrash();
+            return Duration.ZERO;
+        }
         if (doubtful.isEmpty()) {
             scanned = pins.advance(DrainAudit.collecting(this::mayBeHeld, doubtful));
             batchNanos = parts.executors.nanoTime();
@@ -115,6 +122,21 @@ final class OnlyCopyCheck implements PeerEvacuation.Job {
                 && (!pin.isRemote(peer) || !(states.isEmpty() || states.containsValue(CopyState.UNKNOWN)));
     }
 
+    private void checkTrash() {
+        if (trash == null) {
+            trash = new TrashPass(parts, peer, context.cluster(), false);
+        }
+        List<Cid> only = trash.next().blocked();
+        if (!only.isEmpty()) {
+            throw new ClusterException(
+                    ErrorCode.NOT_ENOUGH_PEERS,
+                    parts.name(peer) + " was not removed: it does not respond, and may have the only copy of "
+                            + only.get(0)
+                            + ", which is in the trash. Nothing was changed. Start it, or run \"trash empty CID\" for what you"
+                            + " do not need, and run this command again; --force removes the peer regardless, and gives that content up");
+        }
+    }
+
     private ClusterException refusal() {
         return new ClusterException(
                 ErrorCode.NOT_ENOUGH_PEERS,
@@ -127,7 +149,7 @@ final class OnlyCopyCheck implements PeerEvacuation.Job {
 
     @Override
     public boolean isDone() {
-        return scanned && doubtful.isEmpty();
+        return trash != null && trash.isDone();
     }
 
     @Override

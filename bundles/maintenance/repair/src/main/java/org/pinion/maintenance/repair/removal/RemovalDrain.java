@@ -32,7 +32,6 @@ import org.pinion.json.model.repair.PeerState;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.drain.DrainAudit;
 import org.pinion.maintenance.repair.drain.DrainReport;
-import org.pinion.maintenance.repair.drain.TrashNotice;
 import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.maintenance.repair.peers.Departure;
@@ -77,7 +76,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
     private long total;
     private long remaining;
     private long underReplicated;
-    private String trash = "";
+
     private long atRisk;
     private String example = "";
 
@@ -131,10 +130,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
                     "too few other peers are online with free space. Nothing was changed. Add a peer, free some space or"
                             + " lower the replication factor");
         }
-        trash = TrashNotice.of(parts, peer);
-        if (!trash.isEmpty()) {
-            LOG.warn("{} is being removed; {}", parts.name(peer), trash);
-        }
+
         context.listeners.add(listener);
         state = context.states.recorded().get(peer);
         if (state == null) {
@@ -243,7 +239,8 @@ final class RemovalDrain implements PeerEvacuation.Job {
 
     private ClusterException stalled() {
         return refusal("no other peer has been fetching them for " + DrainReport.STALLED.toSeconds()
-                + " s. \"ipfs-cluster-ctl status CID\" shows why. Fix that and run this command again");
+                + " s. \"ipfs-cluster-ctl status CID\" shows why. Fix that, or"
+                + " give up what is in the trash with \"trash empty CID\", and run this command again");
     }
 
     private ClusterException refusal(String reason) {
@@ -262,7 +259,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
 
     @Override
     public PeerRemoval.Progress progress() {
-        return new PeerRemoval.Progress(Math.max(0, total - remaining), remaining, underReplicated, false, trash);
+        return new PeerRemoval.Progress(Math.max(0, total - remaining), remaining, underReplicated, false);
     }
 
     @Override

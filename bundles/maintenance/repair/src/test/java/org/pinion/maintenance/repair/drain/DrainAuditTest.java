@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,9 +35,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.maintenance.repair.common.ControllerFixture;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.ReplicaMover;
+import org.pinion.spi.query.PeerQueries;
 
 class DrainAuditTest extends ControllerFixture {
     private static final DrainAudit.Scope ALL = new DrainAudit.Scope(Set.of(), true, Set.of());
@@ -46,6 +50,15 @@ class DrainAuditTest extends ControllerFixture {
     @BeforeEach
     void drainOnePeer() {
         drain(E);
+        // No peer has a trash.
+        services.put(
+                PeerQueries.class,
+                stub(
+                        PeerQueries.class,
+                        Map.of(
+                                "call",
+                                query -> CompletableFuture.failedFuture(
+                                        new ClusterException(ErrorCode.NOT_SUPPORTED, "unknown query")))));
         services.put(
                 ReplicaMover.class,
                 stub(
