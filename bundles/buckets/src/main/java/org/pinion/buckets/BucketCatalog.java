@@ -37,8 +37,6 @@ record BucketCatalog(BucketsModule module) implements Buckets {
     private static final Pattern NAME =
             Pattern.compile("(?!.*(\\.\\.|\\.-|-\\.))(?!(\\d+\\.){3}\\d+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
     private static final int MAX_BUCKETS_OF_USER = 1000;
-    private static final int MIN_COPIES = 2;
-    private static final int MAX_COPIES = 3;
 
     @Override
     public List<Bucket> list(Caller caller) {
@@ -143,9 +141,15 @@ record BucketCatalog(BucketsModule module) implements Buckets {
 
     private BucketRow add(BucketReader reader, String user, String name) {
         requireRoom(module.usage(), user);
-        int min = Math.min(MIN_COPIES, module.tables().quorum().get().voters());
         BucketRow row = new BucketRow(
-                new Bucket(name, user, module.executors().clock().instant(), min, MAX_COPIES, List.of()), false);
+                new Bucket(
+                        name,
+                        user,
+                        module.executors().clock().instant(),
+                        module.copies().minimum(),
+                        DefaultCopies.MAXIMUM,
+                        List.of()),
+                false);
         module.settings().reset(reader, row);
         return row;
     }

@@ -69,14 +69,16 @@ final class BucketHandOver {
             moveEnds(tables.barrier());
         }
         // This comes last, so that a repetition finds the buckets whose handover was interrupted.
-        moved.forEach(row -> settings.reset(tables.barrier(), new BucketRow(row.bucket(), true)));
+        moved.forEach(row -> settings.reset(tables.barrier(), row.withDeleted(true)));
         return left;
     }
 
     private Optional<String> move(BucketReader reader, BucketRow row) {
         Bucket old = row.bucket();
         BucketRow heir = new BucketRow(
-                new Bucket(old.name(), to, old.created(), old.minCopies(), old.maxCopies(), old.cors()), false);
+                new Bucket(old.name(), to, old.created(), old.minCopies(), old.maxCopies(), old.cors()),
+                false,
+                row.copiesChosen());
         Optional<BucketRow> existing = reader.buckets().get(heir.key()).filter(reader::exists);
         if (existing.isEmpty()) {
             settings.reset(reader, heir);

@@ -18,14 +18,27 @@ import java.util.HexFormat;
 import java.util.List;
 import org.pinion.buckets.api.Bucket;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.json.document.DocumentField;
 
 /**
  * The record of a bucket. It is never removed, because an object may be written while its bucket is being deleted.
  *
  * @param deleted the bucket nevertheless exists while it has objects
+ * @param copiesChosen whether somebody has set its copies, which then stay as they are while the cluster grows
  */
-record BucketRow(Bucket bucket, boolean deleted) {
+record BucketRow(
+        Bucket bucket,
+        boolean deleted,
+        @DocumentField(optional = true) boolean copiesChosen) {
     private static final int ID_BYTES = 8;
+
+    BucketRow(Bucket bucket, boolean deleted) {
+        this(bucket, deleted, false);
+    }
+
+    BucketRow withDeleted(boolean isDeleted) {
+        return new BucketRow(bucket, isDeleted, copiesChosen);
+    }
 
     String key() {
         return bucket.name() + "/" + id();

@@ -121,7 +121,7 @@ final class BucketSession implements OpenBucket {
                     "the copies are " + min + " to " + max + "; both must be from 1 to " + MAX_COPIES
                             + ", the minimum first");
         }
-        return save(min, max, row().bucket().cors());
+        return save(min, max, true, row().bucket().cors());
     }
 
     @Override
@@ -130,15 +130,15 @@ final class BucketSession implements OpenBucket {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST, "the CORS rules have more than " + MAX_CORS_BYTES + " bytes");
         }
-        save(row().bucket().minCopies(), row().bucket().maxCopies(), rules);
+        save(row().bucket().minCopies(), row().bucket().maxCopies(), row().copiesChosen(), rules);
     }
 
-    private Bucket save(int min, int max, List<CorsRule> cors) {
+    private Bucket save(int min, int max, boolean copiesChosen, List<CorsRule> cors) {
         rights.requireWholeBucket(Role.OWN, "changing a bucket");
         Bucket changed = new Bucket(bucket().name(), bucket().user(), bucket().created(), min, max, cors);
         VersionCommits.commit(module.settings()
                 .begin(reader(), row())
-                .put(tables.buckets(), row().key(), new BucketRow(changed, false)));
+                .put(tables.buckets(), row().key(), new BucketRow(changed, false, copiesChosen)));
         return changed;
     }
 
@@ -192,7 +192,7 @@ final class BucketSession implements OpenBucket {
                         uploads -> uploads.forEach(
                                 upload -> endUpload(BucketUploads.toUpload(upload.object()), reasonOfDeletion())));
         module.commits().clear(reader(), row().snapshots(), reasonOfDeletion());
-        module.settings().reset(reader(), new BucketRow(bucket(), true));
+        module.settings().reset(reader(), row().withDeleted(true));
     }
 
     @Override

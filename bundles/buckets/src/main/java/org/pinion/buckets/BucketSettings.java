@@ -35,7 +35,7 @@ record BucketSettings(BucketTables tables) {
     /** A commit that changes settings of a bucket. One that was deleted while it got an object counts as created again. */
     Commit begin(BucketReader reader, BucketRow row) {
         return row.deleted()
-                ? beginReset(reader, new BucketRow(row.bucket(), false))
+                ? beginReset(reader, row.withDeleted(false))
                 : tables.commits().begin();
     }
 

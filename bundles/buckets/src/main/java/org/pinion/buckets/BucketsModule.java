@@ -28,6 +28,7 @@ record BucketsModule(
         BucketTables tables,
         VersionCommits commits,
         BucketSettings settings,
+        DefaultCopies copies,
         PublicAccess access,
         BucketUsage usage,
         VersionWriter writer,
@@ -41,14 +42,17 @@ record BucketsModule(
         BucketSettings settings = new BucketSettings(tables);
         ObjectRecords records = new ObjectRecords(commits);
         BucketUsage usage = new BucketUsage(tables);
-        VersionWriter writer = new VersionWriter(commits, records, new Guards(parts), parts);
+        DefaultCopies copies = new DefaultCopies(tables, parts);
+        VersionWriter writer = new VersionWriter(commits, records, copies, new Guards(parts), parts);
         usage.start(parts, executors);
+        copies.start(parts, executors);
         new BucketSweep(commits, parts).start();
         parts.provide(UsageSource.class, usage);
         BucketsModule module = new BucketsModule(
                 tables,
                 commits,
                 settings,
+                copies,
                 new PublicAccess(settings, parts.of(LocalPrivacy.class), parts.of(AuditLog.class)),
                 usage,
                 writer,

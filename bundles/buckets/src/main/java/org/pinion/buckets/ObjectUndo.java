@@ -81,7 +81,7 @@ final class ObjectUndo implements UndoRules {
                     .orElse("");
         }
         if (!how.isDryRun()) {
-            module.settings().reset(reader, new BucketRow(bucket.bucket(), false));
+            module.settings().reset(reader, bucket.withDeleted(false));
         }
         return "its deleted bucket returns with it";
     }
@@ -167,7 +167,7 @@ final class ObjectUndo implements UndoRules {
                     throw VersionWriter.contention();
                 }
                 if (bucket.deleted()) {
-                    module.settings().reset(reader, new BucketRow(bucket.bucket(), false));
+                    module.settings().reset(reader, bucket.withDeleted(false));
                 }
                 return true;
             }

@@ -44,6 +44,7 @@ final class VersionWriter {
     private final BucketTables tables;
     private final ObjectRecords records;
     private final VersionCommits commits;
+    private final DefaultCopies copies;
     private final Guards guards;
     private final Executors executors;
     private final Part<ContentCommitter> committer;
@@ -69,10 +70,11 @@ final class VersionWriter {
         static final Terms PLAIN = new Terms(List.of(), true, (reader, current) -> {}, false, () -> {}, List.of());
     }
 
-    VersionWriter(VersionCommits commits, ObjectRecords records, Guards guards, Parts parts) {
+    VersionWriter(VersionCommits commits, ObjectRecords records, DefaultCopies copies, Guards guards, Parts parts) {
         this.commits = commits;
         tables = commits.tables();
         this.records = records;
+        this.copies = copies;
         this.guards = guards;
         executors = commits.executors();
         committer = parts.of(ContentCommitter.class);
@@ -139,11 +141,13 @@ final class VersionWriter {
 
     /** Has the content of a version stored, makes it the current one at a majority, and ends those that it replaces. */
     void write(BucketReader barrier, ObjectVersion entry, Terms terms) {
-        NewVersion version = new NewVersion(barrier, entry, terms);
         if (!entry.hasPin()) {
-            version.put();
+            new NewVersion(barrier, entry, terms).put();
             return;
         }
+        // The job may not have seen yet that the cluster has grown.
+        NewVersion version =
+                new NewVersion(copies.raise(barrier, entry.bucket()) ? tables.barrier() : barrier, entry, terms);
         committer
                 .get()
                 .commit(

@@ -85,6 +85,7 @@ public final class ConfigDocument {
         } else {
             at.put(last, copyValue(value));
         }
+        RepinningChoice.afterSet(this, label, path, value);
     }
 
     /** Adds a component's section, such as {@code api.gateway}, or replaces it. */

@@ -66,7 +66,7 @@ public final class ServiceFile {
         Map<String, @Nullable Object> json = parse(file);
         String source = source(json, file.toString());
         if (source.isEmpty()) {
-            return new Raw(json, file.toString());
+            return new Raw(RepinningChoice.asRead(ConfigDocument.copyOf(json)).json(), file.toString());
         }
         Map<String, @Nullable Object> fetched = parse(download.apply(source), source);
         if (!source(fetched, source).isEmpty()) {
@@ -82,7 +82,7 @@ public final class ServiceFile {
 
             FEATURE_KEYS.stream().filter(own::containsKey).forEach(key -> merged.set("cluster", key, own.get(key)));
         }
-        return new Raw(merged.json(), source);
+        return new Raw(RepinningChoice.asRead(merged).json(), source);
     }
 
     /** Downloads the text at a URL. */

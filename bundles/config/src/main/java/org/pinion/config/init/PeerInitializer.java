@@ -34,6 +34,7 @@ import org.pinion.config.file.JsonTree;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.file.PendingJoin;
 import org.pinion.config.file.PrivateFiles;
+import org.pinion.config.file.RepinningChoice;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.follower.FollowerConfig;
 import org.pinion.config.identity.IdentityFile;
@@ -345,8 +346,9 @@ public final class PeerInitializer {
                 .forEach(label -> sections.put(label, defaults(label)));
         String profile = options.environment().getOrDefault("CLUSTER_PROFILE", "");
         get("cluster").set("follower_mode", profile.equals("follower"));
+        // With this section, a later "disable_repinning": true counts.
+        schema.find(RepinningChoice.SECTION).ifPresent(section -> sections.put(section.label(), section.defaults()));
         if (embedded || invited) {
-            // Without a section, repair repins as IPFS Cluster does.
             applyEmbeddedDefaults(embedded && !profile.equals("classic"));
         }
         if (embedded) {
@@ -359,7 +361,7 @@ public final class PeerInitializer {
         get("cluster").set("peername", LoadedConfig.hostName());
     }
 
-    /** An invited peer beside Kubo gets them too, except for maintenance, whose defaults are meant for the embedded node. */
+    /** An invited peer beside Kubo gets them too, except for maintenance, since an unpin is final in IPFS Cluster. */
     private void applyEmbeddedDefaults(boolean withMaintenance) {
         for (Section section : schema.sections()) {
             if (!withMaintenance && section.type().equals("maintenance")) {

@@ -235,7 +235,8 @@ class JarSchemasTest {
         assertThat(loaded.faults()).isEmpty();
         assertThat(selection.active().keySet())
                 .containsExactlyInAnyOrderElementsOf(peer.active().keySet().stream()
-                        .filter(pid -> !pid.matches("org\\.pinion\\.(maintenance\\..*|names\\..*|access\\.audit)"))
+                        .filter(pid ->
+                                !pid.matches("org\\.pinion\\.(maintenance\\.(?!repair).*|names\\..*|access\\.audit)"))
                         .toList());
         assertThat(selection.store().orElseThrow().folder()).isEqualTo(dir.resolve("pinion/data"));
         assertThat(selection.active().values())

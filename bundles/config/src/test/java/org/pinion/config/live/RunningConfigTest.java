@@ -183,6 +183,49 @@ class RunningConfigTest {
         assertThat(running.reload()).singleElement().asString().contains("idle_timeout", "1m17s");
     }
 
+    private PeerDir asTheReferenceWritesIt() {
+        return PeerDir.fresh(dir).set("maintenance", "null").set("cluster/disable_repinning", "true");
+    }
+
+    private boolean isRepairOff() {
+        return offered.get(offered.size() - 1).settings().disableRepinning();
+    }
+
+    @Test
+    void repairIsOnInTheReferencesFileAlsoAfterARepairSettingIsSaved() throws Exception {
+        RunningConfig running = start(asTheReferenceWritesIt());
+        assertThat(isRepairOff()).isFalse();
+        assertThat(file()).contains("\"disable_repinning\": true");
+
+        running.setAndSave("maintenance.repair.max_moves", "5");
+        running.reset();
+
+        assertThat(isRepairOff()).isFalse();
+    }
+
+    @Test
+    void repairStaysOffOnceThatIsSaved() throws Exception {
+        RunningConfig running = start(asTheReferenceWritesIt());
+
+        running.setAndSave("cluster.disable_repinning", "true");
+
+        assertThat(running.reload()).isEmpty();
+        running.reset();
+        assertThat(isRepairOff()).isTrue();
+    }
+
+    @Test
+    void repairCanBeSwitchedOffInANewFileAndByAVariable() throws Exception {
+        start(PeerDir.fresh(dir).set("cluster/disable_repinning", "true"));
+        assertThat(isRepairOff()).isTrue();
+
+        start(
+                new PeerDir(dir).set("maintenance", "null"),
+                Map.of("CLUSTER_DISABLEREPINNING", "true"),
+                DaemonFlags.NONE);
+        assertThat(isRepairOff()).isTrue();
+    }
+
     private Object property(String pid, String key) {
         return framework.configurations().get(pid).get(key);
     }

@@ -39,7 +39,7 @@ class ComponentSelectionTest {
                         .active()
                         .get("org.pinion.maintenance.scrub")
                         .properties())
-                .containsEntry("automatic", false);
+                .containsEntry("automatic", true);
     }
 
     @Test

@@ -56,6 +56,13 @@ public record StorageStatus(int complete, int required, List<MissingCopy> missin
         return failed > 0 && complete + missing.size() - failed < required;
     }
 
+    /** Whether the pin needs two copies, and all peers but one have failed. */
+    public boolean isLimitedToOneCopy() {
+        return required == 2
+                && complete + missing.stream().filter(copy -> !copy.failed()).count() == 1
+                && hasFailed();
+    }
+
     /** The failure of a wait that ends with this status: {@code STORAGE} if it {@linkplain #hasFailed has failed}, else {@code TIMEOUT}. */
     public ClusterException notStored(Cid cid, Duration waited) {
         String advice = "; \"ipfs-cluster-ctl status " + cid + "\" shows what the peers do next";
@@ -73,8 +80,9 @@ public record StorageStatus(int complete, int required, List<MissingCopy> missin
         if (isStored() || missing.isEmpty()) {
             return copies;
         }
+        String advice = isLimitedToOneCopy() ? "; to accept one copy, use --min-copies 1 --max-copies 3" : "";
         return missing.stream()
                 .map(copy -> copy.name() + " (" + copy.reason() + ")")
-                .collect(Collectors.joining(", ", copies + "; waiting for ", ""));
+                .collect(Collectors.joining(", ", copies + "; waiting for ", advice));
     }
 }

@@ -81,7 +81,13 @@ public record PinCopies(int complete, int wanted, boolean isBelowMinimum) {
         StorageStatus all = StorageRule.statusNow(allocation, wanted, members, states);
         return new PinCopies(
                 all.complete(),
-                all.required() + all.offline().size(),
+                group.isEverywhere()
+                        ? Math.max(
+                                all.required(),
+                                all.complete()
+                                        + all.missing().size()
+                                        + all.offline().size())
+                        : all.required(),
                 !all.isStored()
                         && !StorageRule.statusNow(allocation, minimum, members, states)
                                 .isStored());

@@ -32,8 +32,10 @@ import org.pinion.spi.stored.StorageStatus.MissingCopy;
  * differ only in the minimum that they pass. Pure.
  */
 public final class StorageRule {
-    /** In place of a minimum: a copy on every online member that the pin is allocated to, and that can take one. */
+    /** In place of a minimum: a copy on every online member that the pin is allocated to and that can take one, and {@link #safeCopies} at least. */
     public static final int EVERY_ONLINE_MEMBER = -1;
+
+    private static final int SAFE_COPIES = 2;
 
     private StorageRule() {}
 
@@ -48,6 +50,21 @@ public final class StorageRule {
     /** The copies that a {@code replication_factor_min} asks for at least; one if it stands for everywhere. */
     public static int minimum(int replicationMin) {
         return Math.max(1, replicationMin);
+    }
+
+    /** The copies that a success needs unless its user has chosen a minimum: two, so that a disk can die, or one in a cluster of one member. */
+    public static int safeCopies(MembershipSnapshot members) {
+        return safeCopies(
+                members.peers().stream().filter(StorageRule::isExpected).toList());
+    }
+
+    private static int safeCopies(List<MemberState> expected) {
+        return minimum(Math.min(SAFE_COPIES, expected.size()));
+    }
+
+    /** Only a connection shows whether a member may hold content, so an offline one is expected to. */
+    private static boolean isExpected(MemberState peer) {
+        return peer.online() ? peer.counts() : peer.role() == MemberState.Role.MEMBER;
     }
 
     /**
@@ -100,6 +117,8 @@ public final class StorageRule {
         /** That of a peer without a report. */
         public static final HeldCopy UNKNOWN = new HeldCopy(CopyState.UNKNOWN, "not started or unreachable", false);
 
+        private static final HeldCopy ABSENT = new HeldCopy(CopyState.UNKNOWN, "offline", true);
+
         /** Whether the peer has all of it. */
         public boolean isComplete() {
             return state == CopyState.COMPLETE;
@@ -136,6 +155,17 @@ public final class StorageRule {
                         || (copies.apply(peer).state() != CopyState.NO_SPACE
                                 && !peers.nodeDown().contains(peer.peer())))
                 .toList();
+        List<MemberState> expected = (allocation.everywhere()
+                        ? peers.members().peers().stream()
+                        : allocated(allocation, peers))
+                .filter(StorageRule::isExpected)
+                .toList();
+        int safe = safeCopies(expected);
+        if (safe > 1 && able.size() < safe) {
+            // Nobody knows when an offline member returns, so the caller learns of it at once.
+            return sum(
+                    expected, safe, peer -> peers.mayBeOnline(peer) ? copies.apply(peer) : HeldCopy.ABSENT, List.of());
+        }
         List<String> offline = counted(allocation, peers).stream()
                 .filter(peer -> peer.role() == MemberState.Role.MEMBER && !peers.mayBeOnline(peer))
                 .map(MemberState::name)
@@ -171,7 +201,7 @@ public final class StorageRule {
     }
 
     private static HeldCopy copyOf(MemberState peer, PeerView peers, Function<PeerId, HeldCopy> reports) {
-        if (!peer.mayHoldContent()) {
+        if (!peer.mayHoldContent() && !isExpected(peer)) {
             return new HeldCopy(CopyState.UNKNOWN, peer.contentRefusal(), false);
         }
         if (!peers.mayBeOnline(peer)) {

@@ -63,6 +63,9 @@ class ProfilesTest {
                     ((ObjectNode) json.get("cluster"))
                             .put("disable_repinning", false)
                             .put("closed_until_joined", false);
+                    if (json.at("/maintenance/repair") instanceof ObjectNode repair) {
+                        repair.put("grace_period", "0s");
+                    }
                     ((ObjectNode) json.at("/consensus/crdt"))
                             .putArray("trusted_peers")
                             .add("*");

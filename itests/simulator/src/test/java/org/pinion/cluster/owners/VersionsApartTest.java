@@ -75,10 +75,11 @@ class VersionsApartTest {
         cluster.settle();
     }
 
+    /** It accepts one copy, because most runs are at a lone peer. */
     private static Pin nightly(int content) {
         return Pin.of(
                 cid(content),
-                PinOptions.builder().name("nightly").replication(-1, -1).build());
+                PinOptions.builder().name("nightly").replication(1, 3).build());
     }
 
     private PublishProgress run(SimulatedPeer peer, int content, int keep) {

@@ -200,26 +200,61 @@ class StoredPinsTest {
 
     @Test
     void everywhereExcusesMembersThatAreFullOfflineOrWithoutTheirNode() {
-        start(Mode.CRDT, 4, 0);
+        start(Mode.CRDT, 5, 0);
         peer(1).node.capacityBytes = 1;
         peer(2).node.up = false;
         peer(3).kill();
         cluster.settle();
         peer(0).operator().pin(pin(-1, -1));
 
-        assertThat(storedWithin(2)).hasToString("1 of 2 copies (offline: peer3)");
+        assertThat(storedWithin(2)).hasToString("2 of 3 copies (offline: peer3)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withTheOtherMembersOfflineAWaitFailsAtOnceAndSaysHowToAcceptOneCopy(boolean restarts) {
+        start(Mode.CRDT, 3, 1);
+        peer(1).kill();
+        peer(2).kill();
+        if (restarts) {
+            peer(0).start();
+        }
+        cluster.settle();
+        peer(0).operator().pin(pin(-1, -1));
+
+        assertThatThrownBy(() -> storedWithin(2))
+                .hasMessageContainingAll(
+                        "is not stored: ", "of 2 required", "peer1 (offline)", "--min-copies 1 --max-copies 3");
+
+        peer(0).operator().pin(pin(1, 3));
+        assertThat(storedWithin(2).isStored()).isTrue();
     }
 
     @Test
-    void everywhereNeedsOneCopy() {
+    void aFullSecondMemberFailsTheWait() {
+        start(Mode.RAFT, 2, 0);
+        peer(1).node.capacityBytes = 1;
+        peer(0).operator().pin(pin(-1, -1));
+
+        assertThatThrownBy(() -> storedWithin(2)).hasMessageContainingAll("is not stored: ", "peer1 (no space");
+    }
+
+    @Test
+    void theOnlyMemberStoresWithOneCopy() {
+        start(Mode.CRDT, 1, 1);
+        peer(0).operator().pin(pin(-1, -1));
+
+        assertThat(storedWithin(2)).hasToString("1 of 1 required copies");
+    }
+
+    @Test
+    void everywhereFailsIfAllMembersAreFull() {
         start(Mode.CRDT, 2, 1);
         peer(0).node.capacityBytes = 1;
         peer(1).node.capacityBytes = 1;
         peer(0).operator().pin(pin(-1, -1));
 
-        assertThatThrownBy(() -> storedWithin(2))
-                .hasMessageContaining(
-                        "is not stored: 0 of 1 required copies; waiting for peer0 (no space: disk full), peer1 (no space: disk full)");
+        assertThatThrownBy(() -> storedWithin(2)).hasMessageContaining("is not stored: 0 of 2 required copies");
     }
 
     @Test

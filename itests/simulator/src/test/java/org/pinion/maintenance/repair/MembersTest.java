@@ -123,15 +123,19 @@ class MembersTest extends RepairFixture {
     }
 
     @Test
-    void theSurvivorOfTwoPublishesAndNamesTheMissingCopy() {
+    void theSurvivorOfTwoRollsBackButPublishesNothingWithOneCopy() {
         start(2);
+        SimulatedClient client = cluster.peer(0).operator();
+        client.lines("NamePublish", "name=site", "cid=" + TrackerFakes.cid(1));
+        client.lines("NamePublish", "name=site", "cid=" + TrackerFakes.cid(2));
         cluster.peer(1).kill();
         cluster.peer(0).start();
         cluster.settle();
-        SimulatedClient client = cluster.peer(0).operator();
+        Instant began = cluster.now();
 
-        client.lines("NamePublish", "name=site", "cid=" + TrackerFakes.cid(1));
-        client.lines("NamePublish", "name=site", "cid=" + TrackerFakes.cid(2));
+        assertThatThrownBy(() -> client.lines("NamePublish", "name=site", "cid=" + TrackerFakes.cid(3)))
+                .hasMessageContainingAll("was not changed", "peer1 (offline)", "--min-copies 1");
+        assertThat(cluster.now()).isBefore(began.plusSeconds(10));
 
         assertThat(client.column("message", "NameRollback", "name=site"))
                 .last()

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.config.TestSection;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.Feature;
+import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.json.model.repair.RepairStatus;
 import org.pinion.spi.Pin;
@@ -117,7 +118,57 @@ class RepairTest extends RepairFixture {
     }
 
     @Test
-    void aPinAboveItsMinimumIsRepairedOnlyIfThatIsSet() {
+    void aMemberThatReplacesALostOneGetsItsCopies() {
+        start(3);
+        Cid cid = pin(2, 3, 0, 1, 2);
+        cluster.run(MINUTE);
+        cluster.peer(2).kill();
+        cluster.settle();
+        cluster.peer(0).operator().removePeer("peer2");
+        cluster.run(MINUTE);
+        assertThat(allocations(cid)).containsExactly(0, 1);
+        assertThat(cluster.peer(0).problems()).isEmpty();
+
+        start(1);
+
+        cluster.runUntil(MINUTE, this::isHealed);
+        assertThat(allocations(cid)).containsExactly(0, 1, 3);
+    }
+
+    @Test
+    void aPeerThatIsRetiredBeforeItsPingHasExpiredBecomesSafeToRemove() {
+        start(3);
+        pin(2, 3, 0, 1, 2);
+        cluster.run(MINUTE);
+        cluster.peer(2).kill();
+
+        commands(0).leave("peer2", true, false).close();
+
+        cluster.runUntil(MINUTE, () -> commands(0).peers().stream().anyMatch(row -> row.safeToRemove()));
+    }
+
+    @Test
+    void healthReportsThePinsThatWaitForTheirSecondCopy() {
+        section.put("max.moves", 1);
+        start(1);
+        for (int i = 0; i < 3; i++) {
+            pin(1, 2, 0);
+        }
+        cluster.run(MINUTE);
+        assertThat(cluster.peer(0).problems()).isEmpty();
+
+        SimulatedPeer second = cluster.addPeer();
+        second.node.fetchTime = MINUTE;
+        second.start();
+
+        cluster.runUntil(MINUTE, () -> cluster.peer(0).problems().contains("single-copies"));
+        cluster.runUntil(MINUTE.multipliedBy(5), this::isHealed);
+        cluster.runUntil(MINUTE, () -> cluster.peer(0).problems().isEmpty());
+    }
+
+    @Test
+    void aPinAboveItsMinimumIsRepairedUnlessThatIsSwitchedOff() {
+        section.put("replace.above.min", false);
         startWithoutGrace(4);
         Cid cid = pin(1, 2, 1, 2);
         cluster.run(MINUTE);
@@ -167,6 +218,7 @@ class RepairTest extends RepairFixture {
     })
     @Tag("slow")
     void theLimitsOnMovesAndBytesHold(String key, String value, long fetches) {
+        section.put("small.pin.size", "0");
         section.put(key, value);
         startWithoutGrace(3);
         pins(20, 1, 2);
@@ -418,6 +470,7 @@ class RepairTest extends RepairFixture {
 
     @Test
     void proposedMovesKeepAllCopiesAndAFailedOneIsUndone() {
+        section.put("replace.above.min", false);
         start(5);
         node(4).failure = "input/output error";
         List<Cid> pins = List.of(pin(1, 3, 1, 2), pin(1, 3, 1, 2));

@@ -26,6 +26,11 @@ abstract class SizesFixture {
     @AutoClose
     final SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1);
 
+    /** Pins keep the holders that a test gives them, also below their maximum. */
+    SizesFixture() {
+        cluster.section("maintenance.repair").put("replace.above.min", false);
+    }
+
     SimulatedPeer add(Map<String, Object> settings) {
         cluster.section("maintenance.sizes").putAll(settings);
         cluster.start(1).section("maintenance.sizes").clear();

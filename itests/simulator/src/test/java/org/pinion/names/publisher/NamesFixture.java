@@ -40,6 +40,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.names.ClusterNames;
@@ -98,7 +99,15 @@ abstract class NamesFixture {
         cluster.run(Duration.ofMillis(100));
     }
 
+    /** A lone peer can publish only if it accepts one copy, so its own setting says so from now on. */
     void separate(Peer peer) {
+        peer.machine.environment.putAll(
+                Map.of("CLUSTER_REPLICATIONFACTORMIN", "1", "CLUSTER_REPLICATIONFACTORMAX", "3"));
+        if (peer.machine.isUp()) {
+            peer.machine
+                    .get(LiveConfig.class)
+                    .set("cluster", "{\"replication_factor_min\": 1, \"replication_factor_max\": 3}");
+        }
         cluster.partition(peer.machine.index);
         awaitPings();
     }

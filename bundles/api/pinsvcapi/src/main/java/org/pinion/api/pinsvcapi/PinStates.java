@@ -54,7 +54,7 @@ record PinStates(
                         .isPresent());
     }
 
-    /** The state by the minimum of one request, where the default of the cluster counts as one copy. Never blocks. */
+    /** The state by the minimum of one request. Never blocks. */
     Optional<PinState> of(GlobalPinInfo info, Pin requested) {
         return PinState.of(info.peers().values(), () -> isStored(info, requested));
     }
@@ -64,10 +64,12 @@ record PinStates(
      * block on the disk.
      */
     CompletionStage<PinState> ofFetched(Pin requested) {
-        int own = requested.options().replicationMin();
-        int wanted = own == 0 ? config.get().settings().replicationMin() : own;
+        int own = minimum(requested);
+        int wanted = own < 0 ? StorageRule.safeCopies(members.get().snapshot()) : own;
         Pin shared = wanted > 1 ? pins.get().get(requested.cid()).orElse(null) : null;
-        int minimum = shared == null ? 1 : Math.min(wanted, shared.options().replicationMin());
+        int minimum = shared == null || shared.isEverywhere()
+                ? wanted
+                : Math.min(wanted, shared.options().replicationMin());
         // The holders report on the shared pin, which says nothing about shards, or about the root of a deeper pin.
         if (shared == null
                 || minimum <= 1
@@ -90,10 +92,21 @@ record PinStates(
         return known != null
                 && StorageRule.statusNow(
                                 allocation,
-                                terms.options().replicationMin(),
+                                minimum(terms),
                                 known.snapshot(),
                                 peer -> stateOf(info.peers().get(peer)))
                         .isStored();
+    }
+
+    private int minimum(Pin terms) {
+        int own = terms.options().replicationMin();
+        if (own != 0) {
+            return own;
+        }
+        ClusterConfig current = config.now();
+        return current == null
+                ? StorageRule.EVERY_ONLINE_MEMBER
+                : current.settings().replicationMin();
     }
 
     private static CopyState stateOf(@Nullable PeerPinStatus status) {

@@ -31,12 +31,14 @@ import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Describes a user's requests in the specification's terms. A call that names a request or its CID says {@code pinned} once it has its minimum of
- * copies. Other listings say so once a complete copy is known, since they would otherwise ask the holders about every request. It serves one
+ * Describes a user's requests in the specification's terms. A request is {@code pinned} once it has its minimum of copies. It serves one
  * response on one thread, and blocks.
  */
 final class RequestStatuses {
     private static final int MAX_ASKED_AHEAD = 32;
+
+    /** Behind its page, a list asks the holders about so many requests. It counts older ones that have had a complete copy as pinned. */
+    private static final int MAX_CONFIRMED = 1000;
 
     private final PinStatuses statuses;
     private final Delegates delegates;
@@ -66,6 +68,7 @@ final class RequestStatuses {
         Deque<CompletionStage<Progress>> asked = new ArrayDeque<>();
         List<Progress> page = new ArrayList<>();
         long count = 0;
+        long behindPage = 0;
         PinRequest next = next(query, newestFirst);
         while (next != null || !asked.isEmpty()) {
             if (next != null && anyState && page.size() + asked.size() >= query.limit()) {
@@ -73,7 +76,7 @@ final class RequestStatuses {
                 count++;
                 next = next(query, newestFirst);
             } else if (next != null && asked.size() < MAX_ASKED_AHEAD) {
-                asked.add(progress(next, !query.cids().isEmpty()));
+                asked.add(progress(next, page.size() < query.limit() || behindPage++ < MAX_CONFIRMED));
                 next = next(query, newestFirst);
             } else {
                 Progress progress = KuboReplies.await(asked.remove());

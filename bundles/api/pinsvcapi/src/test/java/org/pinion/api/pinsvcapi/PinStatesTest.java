@@ -49,12 +49,16 @@ class PinStatesTest {
 
     /** The states in a cluster whose pins all have that minimum. */
     static PinStates withMinimum(int minimum) {
-        Pin pin = Pin.of(CID, PinOptions.builder().replication(minimum, 2).build())
+        Pin pin = Pin.of(
+                        CID,
+                        PinOptions.builder()
+                                .replication(minimum, minimum < 0 ? minimum : 2)
+                                .build())
                 .withAllocations(List.of(ONLINE, OFFLINE));
         MembershipSnapshot snapshot = fake(
                 MembershipSnapshot.class,
-                arguments -> new MemberState(
-                        (PeerId) arguments[0], "", MemberState.Role.MEMBER, true, !arguments[0].equals(OFFLINE), ""));
+                arguments ->
+                        arguments == null ? List.of(member(ONLINE), member(OFFLINE)) : member((PeerId) arguments[0]));
         return new PinStates(
                 Part.of(fake(Members.class, none -> snapshot)),
                 Part.of(fake(org.pinion.spi.state.PinState.class, cid -> Optional.of(pin))),
@@ -65,6 +69,10 @@ class PinStatesTest {
                 Part.of(() -> {
                     throw new AssertionError("the request has its own minimum");
                 }));
+    }
+
+    private static MemberState member(PeerId peer) {
+        return new MemberState(peer, "", MemberState.Role.MEMBER, true, !peer.equals(OFFLINE), "");
     }
 
     private static <T> T fake(Class<T> type, Function<Object[], Object> answer) {
@@ -91,7 +99,7 @@ class PinStatesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 2, PINNING", "1, 2, PINNED", "2, 1, PINNED", "-1, 2, PINNED"})
+    @CsvSource({"2, 2, PINNING", "1, 2, PINNED", "2, 1, PINNED", "-1, 2, PINNING", "-1, -1, PINNING", "2, -1, PINNING"})
     void aRequestWithOneCopyIsPinnedOnlyIfThatIsItsMinimum(int ofRequest, int ofSharedPin, PinState expected) {
         Pin requested = Pin.of(
                 CID, PinOptions.builder().replication(ofRequest, ofRequest).build());

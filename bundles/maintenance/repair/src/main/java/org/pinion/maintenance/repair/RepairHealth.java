@@ -37,6 +37,7 @@ final class RepairHealth {
     private final LastingProblem off;
     private final LastingProblem held;
     private final LastingProblem blocked;
+    private final LastingProblem single;
     private final LastingProblem drainBlocked;
 
     RepairHealth(RepairParts parts, RepairJobs controller) {
@@ -45,6 +46,7 @@ final class RepairHealth {
         off = new LastingProblem("repair-off", Duration.ZERO, parts.executors);
         held = new LastingProblem("repair-held", Duration.ZERO, parts.executors);
         blocked = new LastingProblem("repair-blocked", PATIENCE, parts.executors);
+        single = new LastingProblem("single-copies", PATIENCE, parts.executors);
         drainBlocked = new LastingProblem("drain-blocked", Duration.ZERO, parts.executors);
     }
 
@@ -67,7 +69,7 @@ final class RepairHealth {
                                 lacking == 0 || cluster.repairOn()
                                         ? null
                                         : "repair is off and needed by " + ReportTexts.pins(lacking)
-                                                + " with too few online holders; run \"config set cluster.disable_repinning false\", or"
+                                                + " with too few holders; run \"config set cluster.disable_repinning false\", or"
                                                 + " \"ipfs-cluster-ctl peers retire PEER\" for a peer that is gone for good"),
                         held.look(
                                 hold.isEmpty() || (waiting == 0 && !drainHeld)
@@ -80,6 +82,11 @@ final class RepairHealth {
                                                 + "; add a peer or free some space. \"ipfs-cluster-ctl explain "
                                                 + status.example()
                                                 + "\" shows the reasons for one"),
+                        single.look(
+                                status.single() == 0 || !hold.isEmpty()
+                                        ? null
+                                        : "the only copy of " + ReportTexts.pins(status.single())
+                                                + " is still being copied to other peers; \"ipfs-cluster-ctl repair status\" shows the progress"),
                         drainBlocked.look(stalled))
                 .flatMap(List::stream)
                 .toList();

@@ -239,6 +239,11 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
                         .noneMatch(other -> PublishAttempt.OLDEST_FIRST.compare(other, attempt) < 0);
     }
 
+    @Override
+    public boolean isRollback() {
+        return origin.isPresent();
+    }
+
     private void checkMaySwitch(VersionHistory history, PublishAttempt attempt) {
         if (history.ends().containsKey(attempt.claimId())) {
             throw new HttpStatusException(CONFLICT, attempt.cid() + " was unpinned during this run; try again");

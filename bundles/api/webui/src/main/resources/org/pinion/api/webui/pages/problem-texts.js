@@ -78,6 +78,7 @@ export const PROBLEM_TEXTS = new Map(Object.entries({
     title: 'The pin queue is stalled on PEER', advice: 'Check that some node has the queued content.', link: ['Queued pins', '#/pins?status=queued'],
   },
   'repair-off': {title: 'Lost copies are not being replaced', link: REPAIR},
+  'single-copies': {title: 'Content is getting its second copy', link: REPAIR},
   'repair-held': {title: 'Repairs are on hold', link: REPAIR},
   'repair-blocked': {title: 'No peer can take a missing copy', advice: 'Add a peer, free some space, or ask for fewer copies.', link: REPAIR},
   'drain-blocked': {title: 'A drain is blocked', advice: 'Add a peer, free some space, or ask for fewer copies.', link: REPAIR},

@@ -182,7 +182,7 @@ public final class PinImport implements AutoCloseable {
                 if (!settings.dryRun()) {
                     cluster.retain(existing);
                 }
-                Arrival arrival = cluster.arrival(pin.cid());
+                Arrival arrival = cluster.arrival(pin.cid(), settings.options());
                 // A direct pin keeps one block of what the source keeps whole.
                 boolean deepen = existing.type() == PinType.DATA
                         && existing.options().mode() == PinMode.DIRECT
@@ -299,7 +299,7 @@ public final class PinImport implements AutoCloseable {
         String cid = pin.cid().toString();
         Arrival arrival;
         try {
-            arrival = cluster.arrival(pin.cid());
+            arrival = cluster.arrival(pin.cid(), settings.options());
             // The error may be from before the blocks were supplied, and the next retry may be far away.
             if (arrival.state() == Arrival.State.FAILED && !pin.recovered() && !lastRound) {
                 cluster.recover(pin.cid());

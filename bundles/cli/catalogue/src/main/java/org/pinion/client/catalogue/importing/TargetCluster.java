@@ -33,9 +33,11 @@ import org.pinion.client.ListCalls;
 import org.pinion.client.ListResult;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.flow.Cursor;
@@ -87,11 +89,32 @@ final class TargetCluster {
         }
     }
 
-    Arrival arrival(Cid cid) {
-        return Arrival.of(retrying(() -> client.status(cid, false)), () -> {
+    /** {@code wanted} are the options of the import, which may accept one copy. */
+    Arrival arrival(Cid cid, PinOptions wanted) {
+        GlobalPinInfo info = retrying(() -> client.status(cid, false));
+        Arrival arrival = Arrival.of(info, () -> {
             Pin pin = find(cid);
             return pin == null ? 1 : pin.options().replicationMin();
         });
+        boolean mayLackCopy = arrival.state() == Arrival.State.ARRIVED
+                && wanted.replicationMin() != 1
+                && info.peers().values().stream().anyMatch(peer -> peer.status() == TrackerStatus.CLUSTER_ERROR);
+        return mayLackCopy ? unlessStored(cid).orElse(arrival) : arrival;
+    }
+
+    /** The statuses do not tell members from followers. A peer of IPFS Cluster has no other verdict. */
+    private Optional<Arrival> unlessStored(Cid cid) {
+        try {
+            return Optional.of(retrying(() -> client.storage().status(cid)))
+                    .filter(report -> !report.stored())
+                    .map(report -> new Arrival(
+                            report.failed() ? Arrival.State.FAILED : Arrival.State.QUEUED, Set.of(), report.message()));
+        } catch (ApiException e) {
+            if (e.code() != 501) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Retries a pin now, if the caller's role may ask for that. */

@@ -32,6 +32,7 @@ import org.pinion.maintenance.repair.peers.ClusterSnapshot;
  * @param bytesInFlight the known sizes of the copies that they fetch
  * @param waiting about how many pins wait for a move, by reason
  * @param lacking the pins that lack a holder, whether or not repair is on
+ * @param single those of them that have never had a second holder, and are about to get one
  * @param unplaceable the pins that need a holder which no peer can be
  * @param example one of those; empty if there is none
  * @param drains the leaving peers whose drain this peer controls
@@ -46,13 +47,14 @@ public record ControllerStatus(
         long bytesInFlight,
         Map<String, Long> waiting,
         long lacking,
+        long single,
         long unplaceable,
         String example,
         Map<PeerId, DrainReport> drains,
         Map<String, DrainReport.Amount> done) {
 
     static final ControllerStatus INITIAL = new ControllerStatus(
-            ClusterSnapshot.EMPTY, Map.of(), Set.of(), false, 0, 0, Map.of(), 0, 0, "", Map.of(), Map.of());
+            ClusterSnapshot.EMPTY, Map.of(), Set.of(), false, 0, 0, Map.of(), 0, 0, 0, "", Map.of(), Map.of());
 
     /** About how many pins wait for a move. */
     public long totalWaiting() {

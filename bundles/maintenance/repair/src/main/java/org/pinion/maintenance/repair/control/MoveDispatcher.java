@@ -56,6 +56,7 @@ final class MoveDispatcher implements WorkQueue.Triage {
     Set<PeerId> holders = Set.of();
 
     long lacking;
+    long single;
     long unplaceable;
     String example = "";
     private long unplaceableNow;
@@ -187,6 +188,7 @@ final class MoveDispatcher implements WorkQueue.Triage {
         errorAtCensus = moves.error;
         holders = Set.copyOf(result.holders);
         lacking = result.lacking;
+        single = result.single;
         scans.ended(result.busyNanos);
         queue.plan(result.needs);
         drains.counted(result.onLeaving);

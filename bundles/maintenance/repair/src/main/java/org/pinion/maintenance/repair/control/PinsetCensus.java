@@ -44,6 +44,9 @@ final class PinsetCensus {
     /** The pins that lack a holder, whether or not repair is on. */
     long lacking;
 
+    /** Those of them that have never had a second holder, and are about to get one. */
+    long single;
+
     /** The time that the batches have taken. */
     long busyNanos;
 
@@ -73,7 +76,10 @@ final class PinsetCensus {
         if (need != null) {
             needs.merge(need, pins, Long::sum);
         }
-        lacking += PinNeed.isShort(pin, cluster) ? pins : 0;
+        if (PinNeed.isShort(pin, cluster, view)) {
+            lacking += pins;
+            single += need == PinNeed.REPAIR_ONE_COPY && pin.allocations().size() == 1 ? pins : 0;
+        }
         for (PeerId holder : pin.allocations()) {
             if (holders.size() < MAX_HOLDERS) {
                 holders.add(holder);

@@ -283,6 +283,7 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
                 moves.bytesInFlight(),
                 active == null ? Map.of() : active.waiting(),
                 active == null ? 0 : active.lacking,
+                active == null ? 0 : active.single,
                 active == null ? 0 : active.unplaceable,
                 active == null ? "" : active.example,
                 drains.reports(),
@@ -304,8 +305,11 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
             wake();
         }
         int size = pin.allocations().size();
+        int attainable = Math.min(PinNeed.wanted(pin), status.cluster().online().size());
         if (PinNeed.isMovable(pin)
-                && (size < PinNeed.min(pin) || size > PinNeed.max(pin) || !settled.containsAll(pin.allocations()))) {
+                && (size < Math.max(PinNeed.min(pin), attainable)
+                        || size > PinNeed.max(pin)
+                        || !settled.containsAll(pin.allocations()))) {
             if (changedPins.size() < WorkQueue.MAX_QUEUED) {
                 changedPins.add(pin.cid());
             } else {

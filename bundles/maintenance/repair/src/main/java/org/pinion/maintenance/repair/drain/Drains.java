@@ -120,8 +120,14 @@ public final class Drains {
     /** Whether some pin may still depend on a leaving peer. */
     public boolean isUnfinished() {
         return trackers.entrySet().stream()
-                .anyMatch(drain -> !drain.getValue().isQuiet()
-                        || (drain.getValue().needsAudit() && cluster.live().contains(drain.getKey())));
+                .anyMatch(drain ->
+                        !drain.getValue().isQuiet() || (drain.getValue().needsAudit() && canConclude(drain.getKey())));
+    }
+
+    /** A retired peer need not be asked once its ping has expired. */
+    private boolean canConclude(PeerId peer) {
+        Departure state = cluster.leaving().get(peer);
+        return cluster.live().contains(peer) || (state != null && state.retired());
     }
 
     /** Whether no drain goes on without the operator. */

@@ -74,7 +74,8 @@ record AllocationPlan(List<PeerId> targets, List<PeerId> added, boolean optional
             (useless ? replaceable : staying).add(holder);
         }
         boolean mandatory = staying.size() + replaceable.size() < holders.size();
-        boolean refill = staying.size() < holders.size() || (cluster.mayRepair() && PinNeed.isShort(pin, cluster));
+        boolean refill =
+                staying.size() < holders.size() || (cluster.mayRepair() && PinNeed.isShort(pin, cluster, view));
         if (refill && cluster.mayRepair()) {
             staying.stream().filter(cluster.lost()::contains).forEach(replaceable::add);
             staying.removeAll(cluster.lost());

@@ -13,7 +13,9 @@
  */
 package org.pinion.maintenance.repair.moves;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
@@ -67,7 +69,7 @@ public enum PinNeed {
         int copies = 0;
         boolean draining = false;
         boolean misplaced = false;
-        boolean repair = cluster.mayRepair() && isShort(pin, cluster);
+        boolean repair = cluster.mayRepair() && isShort(pin, cluster, view);
         for (PeerId holder : pin.allocations()) {
             boolean online = cluster.online().contains(holder);
             copies += online && !reported.containsKey(holder) ? 1 : 0;
@@ -107,14 +109,25 @@ public enum PinNeed {
         return !pin.isEverywhere() && pin.type() != PinType.META && pin.type() != PinType.BAD;
     }
 
-    /** Whether a pin needs more holders once the lost ones are not counted. */
-    public static boolean isShort(Pin pin, ClusterSnapshot cluster) {
+    /**
+     * Whether a pin needs more holders once the lost ones are not counted. One that has lost none and has its minimum is short only if a further peer
+     * can take it, because the maximum may be more than the cluster has peers.
+     */
+    public static boolean isShort(Pin pin, ClusterSnapshot cluster, PlacementView view) {
         int remaining = 0;
         for (PeerId holder : pin.allocations()) {
             remaining += cluster.lost().contains(holder) ? 0 : 1;
         }
         return remaining < min(pin)
-                || (cluster.replaceAboveMin() && remaining < pin.allocations().size() && remaining < wanted(pin));
+                || (cluster.replaceAboveMin()
+                        && remaining < wanted(pin)
+                        && (remaining < pin.allocations().size() || canGrow(pin, cluster, view)));
+    }
+
+    private static boolean canGrow(Pin pin, ClusterSnapshot cluster, PlacementView view) {
+        List<PeerId> holders = pin.allocations();
+        return holders.stream().anyMatch(cluster.online()::contains)
+                && !view.choose(pin, holders, Set.copyOf(holders), 1, 0).isEmpty();
     }
 
     /** The copies that a pin needs; one if it is allocated everywhere. */

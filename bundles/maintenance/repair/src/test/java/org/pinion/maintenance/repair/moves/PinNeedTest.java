@@ -44,12 +44,13 @@ class PinNeedTest extends ControllerFixture {
     }
 
     @Test
-    void aboveTheMinimumOnlyALostCopyIsReplacedAndOnlyOnRequest() {
+    void aPinIsBroughtToItsMaximumIfThatIsSetAndAPeerCanTakeIt() {
         lose(E);
         assertThat(need(1, 2, D, E)).isNull();
         replaceAboveMin = true;
         assertThat(need(1, 2, D, E)).isEqualTo(PinNeed.REPAIR_ONE_COPY);
-        assertThat(need(1, 2, D)).isNull();
+        assertThat(need(1, 2, D)).isEqualTo(PinNeed.REPAIR_ONE_COPY);
+        assertThat(need(1, 9, A, B, C, D)).isNull();
         assertThat(need(1, 2, C, D, E)).isEqualTo(PinNeed.SURPLUS);
     }
 

@@ -32,6 +32,9 @@ public interface SwitchRules {
      */
     boolean allows(StorageStatus copies, Duration timeLeft, BooleanSupplier isCancelled);
 
+    /** Whether the name returns to one of its earlier versions. */
+    boolean isRollback();
+
     /** The quota that the new version has to fit into; empty if none applies. */
     Optional<VersionQuota.Budget> budget(VersionHistory history, PublishAttempt attempt);
 

@@ -28,6 +28,7 @@ import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.exec.Executors;
@@ -192,15 +193,26 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
     }
 
     private StorageStatus nextStatus(Duration maxWait) {
-        Cid cid = services.pins
-                .ensure(services.store.get(request.name), request.attempt, request.holders)
-                .cid();
+        Pin pin = services.pins.ensure(services.store.get(request.name), request.attempt, request.holders);
+        Cid cid = pin.cid();
         if (watch == null) {
             watch = services.stored
                     .get()
                     .watch(cid, OwnTerms.of(request.attempt.policy().terms()));
         }
-        return Waits.await(watch.next(maxWait), STATUS_TIMEOUT, "asking for the copies of " + cid);
+        StorageStatus copies = Waits.await(watch.next(maxWait), STATUS_TIMEOUT, "asking for the copies of " + cid);
+        if (!copies.isLimitedToOneCopy() || copies.complete() == 0) {
+            return copies;
+        }
+        if (!rules.isRollback() || !pin.isEverywhere()) {
+            throw new ClusterException(ErrorCode.STORAGE, cid + " has " + copies);
+        }
+        // A rollback entrusts the cluster with nothing new, and may be needed most while members are down.
+        return new StorageStatus(
+                1,
+                1,
+                List.of(),
+                copies.missing().stream().map(StorageStatus.MissingCopy::name).toList());
     }
 
     private ClusterException timedOut(Duration timeout, StorageStatus copies, String obstacle) {

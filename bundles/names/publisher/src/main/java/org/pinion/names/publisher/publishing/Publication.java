@@ -100,6 +100,11 @@ public final class Publication implements SwitchRules {
     }
 
     @Override
+    public boolean isRollback() {
+        return request.origin.isPresent();
+    }
+
+    @Override
     public Optional<VersionQuota.Budget> budget(VersionHistory history, PublishAttempt attempt) {
         return services.quota().budget(history, attempt.owner(), attempt.policy());
     }

@@ -1,0 +1,100 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.time.Duration;
+import java.util.List;
+import org.pinion.buckets.api.Bucket;
+import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.StorageRule;
+import org.pinion.toolkit.job.Job;
+import org.pinion.toolkit.job.JobScope;
+import org.pinion.toolkit.job.Next;
+
+/**
+ * The copies of a bucket for which nobody has chosen any. Their minimum rises in the bucket's record when the cluster gets its second member, so that
+ * all peers derive the same pins from it. Thread-safe; blocks.
+ *
+ * @spec bundles/buckets/README.md "The default copies"
+ */
+final class DefaultCopies {
+    static final int MAXIMUM = 3;
+
+    /** How often the only member of a cluster with buckets looks for a second one. */
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private static final int PAGE = 100;
+
+    private final BucketTables tables;
+    private final Part<Members> members;
+
+    DefaultCopies(BucketTables tables, Parts parts) {
+        this.tables = tables;
+        members = parts.of(Members.class);
+    }
+
+    void start(Parts parts, Executors executors) {
+        Job job = Job.define("buckets.copies", JobScope.ONE_PEER, parts, executors)
+                .needs(tables.buckets().storage(), members)
+                .debounce(Duration.ofSeconds(1))
+                .build(run -> step());
+        tables.buckets().listen(key -> job.wake());
+        job.wake();
+    }
+
+    /** The minimum of a new bucket. */
+    int minimum() {
+        return StorageRule.safeCopies(members.get().snapshot());
+    }
+
+    /** Raises the minimum of a bucket that the cluster has outgrown, and returns whether it has. */
+    boolean raise(BucketReader barrier, String key) {
+        BucketRow row =
+                barrier.buckets().get(key).filter(DefaultCopies::isForOneMember).orElse(null);
+        int minimum = row == null ? 1 : minimum();
+        if (row == null || minimum == 1) {
+            return false;
+        }
+        Bucket old = row.bucket();
+        Bucket raised = new Bucket(old.name(), old.user(), old.created(), minimum, MAXIMUM, old.cors());
+        VersionCommits.commit(
+                tables.commits().begin().put(tables.buckets(), key, new BucketRow(raised, row.deleted())));
+        return true;
+    }
+
+    private static boolean isForOneMember(BucketRow row) {
+        return !row.copiesChosen()
+                && row.bucket().minCopies() == 1
+                && row.bucket().maxCopies() == MAXIMUM;
+    }
+
+    private Next step() {
+        BucketReader local = tables.local();
+        List<BucketRow> rows = local.buckets()
+                .scan("")
+                .filter(row -> isForOneMember(row) && local.exists(row))
+                .take(minimum() == 1 ? 1 : PAGE);
+        if (rows.isEmpty()) {
+            return Next.IDLE;
+        }
+        if (minimum() > 1) {
+            // Each write gets a barrier of its own, so that it undoes no change that the bucket has had meanwhile.
+            rows.forEach(row -> raise(tables.barrier(), row.key()));
+        }
+        return Next.after(INTERVAL);
+    }
+}
