@@ -91,8 +91,8 @@ public final class TrashCalls {
         return user.isEmpty() ? QueryString.EMPTY.with("operator", true) : QueryString.EMPTY.with("user", user);
     }
 
-    /** Removes all pins from the trash of every peer for good. Fails if a peer did not respond. */
-    public List<TrashEmptyResult> empty() {
+    /** Removes all pins from the trash of every peer for good. Fails if a peer did not respond or lacks the latest unpins. */
+ public List<TrashEmptyResult> empty() {
         return calls.request("DELETE", "/trash").list(TrashEmptyResult.class);
     }
 

@@ -134,7 +134,7 @@ public final class DiskInformer implements Informer, ProblemSource, FigureSource
             return null;
         }
         return "of the " + max + " bytes that the IPFS node may hold, " + free
-                + " are left; unpin content and run \"ipfs-cluster-ctl ipfs gc\", add storage, or add a peer";
+                + " are left; unpin content, empty the trash and run \"ipfs-cluster-ctl ipfs gc\", add storage, or add a peer";
     }
 
     /** The reading of a repository: pure. */

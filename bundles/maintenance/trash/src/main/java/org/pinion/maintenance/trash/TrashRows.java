@@ -28,7 +28,7 @@ import org.pinion.toolkit.claim.Claim;
  * @param more whether others match too
  */
 record TrashRows(List<Row> rows, boolean more) {
-    /** After a garbage collection, all claims may be without content. */
+    /** After a repair has displaced the trash, all claims may be without content. */
     private static final int MAX_PAGES = 40;
 
     /** A removed pin, or a claim with its content as a pin. */
