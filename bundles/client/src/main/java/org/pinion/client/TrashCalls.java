@@ -72,8 +72,8 @@ public final class TrashCalls {
                 .forEach(each);
     }
 
-    /** Removes pins from the trash of every peer for good. Fails if a peer did not respond. */
-    public List<TrashEmptyResult> remove(List<Cid> pins) {
+    /** Removes pins from the trash of every peer for good. Fails if a peer did not respond, or anything keeps the content. */
+ public List<TrashEmptyResult> remove(List<Cid> pins) {
         return calls.request("DELETE", "/trash").with("pin", pins).list(TrashEmptyResult.class);
     }
 

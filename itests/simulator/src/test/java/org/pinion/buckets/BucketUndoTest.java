@@ -353,6 +353,21 @@ class BucketUndoTest {
         assertThat(restore("pin=photos/small")).singleElement().asString().startsWith("restored");
     }
 
+    @Test
+    void aWriteToPeersThatTheTrashHasFilledIsRefusedAndSaysSo() {
+        cluster = new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1);
+        cluster.section("maintenance.sizes").put("high.water.percent", 90);
+        buckets = new BucketCluster(cluster, 3);
+        buckets.put(0, "deleted", 1);
+        cluster.run(Duration.ofMinutes(1));
+        delete("deleted");
+        cluster.peers.forEach(peer -> peer.node.capacityBytes = peer.node.usedBytes() + 1);
+        cluster.run(Duration.ofMinutes(1));
+
+        assertThatThrownBy(() -> buckets.put(0, "new", 2)).hasMessageContainingAll("the trash holds 1 pin", "trash empty");
+        assertThat(restore("pin=photos/deleted")).singleElement().asString().startsWith("restored");
+    }
+
     /** The row as peers of 0.3.0 declare it. */
     record EarlierEnd(
             Instant ended,

@@ -70,7 +70,8 @@ class FullDiskTest {
                     "blocks are given back",
                     LIMIT,
                     () -> {
-                        peer.ctl("ipfs", "gc").expectSuccess();
+                        peer.ctl("trash", "empty").expectSuccess();
+ peer.ctl("ipfs", "gc").expectSuccess();
                         return disk.free() > 80_000_000 ? "" : disk.free() + " bytes are free";
                     },
                     peer::log);
@@ -81,7 +82,8 @@ class FullDiskTest {
     }
 
     private static void storeIn(ObjectNode json, Path place) {
-        json.withObject("/maintenance/sizes").put("high_water_percent", 0);
+        json.withObject("/maintenance/trash").put("retention", "24h");
+ json.withObject("/maintenance/sizes").put("high_water_percent", 0);
         json.putObject("datastore").putObject("rocksdb").put("folder", place.toString());
     }
 

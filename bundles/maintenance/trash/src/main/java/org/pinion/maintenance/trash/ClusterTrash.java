@@ -164,6 +164,17 @@ final class ClusterTrash {
         return new Page(pins, responses.stream().anyMatch(TrashProtocol.Matches::more) || times.size() > limit, null);
     }
 
+    /** The latest unpins of each peer. A peer whose disk is too full to list them does not count as failed, because it can still empty its trash. */
+    List<Cid> latestCids() {
+        TrashFilter all = new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, "", false);
+        return queries.askAll(retentions.keySet(), TrashProtocol.FIND, all.request(clock.millis(), true, PAGE, null)).stream()
+                .flatMap(outcome -> outcome.response().stream())
+                .flatMap(matches -> matches.pins().stream())
+                .map(TrashProtocol.Match::cid)
+                .distinct()
+                .toList();
+    }
+
     /** The pins behind a CID that match a filter, in the order of their CIDs. A page may be empty although more follow. */
     Page page(TrashFilter filter, @Nullable Cid after) {
         Collection<TrashProtocol.Matches> responses = askAll(

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinType;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.PinOwners;
@@ -81,14 +83,18 @@ final class TrashErasure {
 
     /** Gives up all claims that have ended, the links to them, and the whole trash. Returns what each peer has released. */
     Map<PeerId, TrashProtocol.Released> eraseAll() {
-        Optional.ofNullable(scope.history()).ifPresent(ClaimHistory::eraseAll);
-        var unused = unpin(linksTo(null));
+        try {
+            Optional.ofNullable(scope.history()).ifPresent(ClaimHistory::eraseAll);
+            var unused = unpin(linksTo(null));
+        } catch (ClusterException e) {
+            // A disk that is too full for those records gets its space back only from the trash.
+            if (e.code() == ErrorCode.STORAGE) {
+                var unused = scope.cluster().empty(null);
+            }
+            throw e;
+        }
         // A peer that is behind lacks the latest unpins, and would put them into its trash afterwards.
-        TrashFilter all = new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, "", false);
-        scope.cluster()
-                .latest(all, ClusterTrash.PAGE)
-                .pins()
-                .forEach(found -> pending.put(found.pin().cid(), TrashText.label(found.pin())));
+        scope.cluster().latestCids().forEach(cid -> pending.put(cid, cid.toString()));
         released.putAll(scope.cluster().empty(null));
         confirm(TrashProtocol.Keeper::behind);
         return released;

@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +27,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -125,12 +128,20 @@ final class TrashQueries {
 
     private TrashProtocol.Keepers keepers(List<Cid> cids) {
         // Content passes from the pin set to the trash and then to the garbage, so it is looked for in that order.
-        Set<Cid> behind = cids.stream().filter(trash::isPinned).collect(Collectors.toSet());
-        TrashStore store = trash.update(cids);
+        Set<Cid> behind = cids.stream().filter(trash::isPinned).collect(Collectors.toCollection(HashSet::new));
+        try {
+            TrashStore store = trash.update(cids);
+            cids.stream().filter(cid -> store.get(cid) != null).forEach(behind::add);
+        } catch (ClusterException e) {
+            // On a full disk, the node's pins still show what is kept.
+            if (e.code() != ErrorCode.STORAGE) {
+                throw e;
+            }
+        }
         Map<Cid, String> kept = copies.keepers(cids);
         List<TrashProtocol.Keeper> keepers = new ArrayList<>();
         for (Cid cid : cids) {
-            if (behind.contains(cid) || store.get(cid) != null) {
+            if (behind.contains(cid)) {
                 keepers.add(new TrashProtocol.Keeper(
                         cid, "the unpin has not reached that peer in time; run this command again", true));
             } else if (kept.containsKey(cid)) {
