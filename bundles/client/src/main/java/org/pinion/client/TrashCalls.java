@@ -73,7 +73,7 @@ public final class TrashCalls {
     }
 
     /** Removes pins from the trash of every peer for good. Fails if a peer did not respond, or anything keeps the content. */
- public List<TrashEmptyResult> remove(List<Cid> pins) {
+    public List<TrashEmptyResult> remove(List<Cid> pins) {
         return calls.request("DELETE", "/trash").with("pin", pins).list(TrashEmptyResult.class);
     }
 
@@ -92,7 +92,7 @@ public final class TrashCalls {
     }
 
     /** Removes all pins from the trash of every peer for good. Fails if a peer did not respond or lacks the latest unpins. */
- public List<TrashEmptyResult> empty() {
+    public List<TrashEmptyResult> empty() {
         return calls.request("DELETE", "/trash").list(TrashEmptyResult.class);
     }
 

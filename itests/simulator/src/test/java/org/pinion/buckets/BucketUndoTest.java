@@ -364,7 +364,8 @@ class BucketUndoTest {
         cluster.peers.forEach(peer -> peer.node.capacityBytes = peer.node.usedBytes() + 1);
         cluster.run(Duration.ofMinutes(1));
 
-        assertThatThrownBy(() -> buckets.put(0, "new", 2)).hasMessageContainingAll("the trash holds 1 pin", "trash empty");
+        assertThatThrownBy(() -> buckets.put(0, "new", 2))
+                .hasMessageContainingAll("the trash holds 1 pin", "trash empty");
         assertThat(restore("pin=photos/deleted")).singleElement().asString().startsWith("restored");
     }
 

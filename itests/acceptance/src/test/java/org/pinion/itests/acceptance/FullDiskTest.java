@@ -71,7 +71,7 @@ class FullDiskTest {
                     LIMIT,
                     () -> {
                         peer.ctl("trash", "empty").expectSuccess();
- peer.ctl("ipfs", "gc").expectSuccess();
+                        peer.ctl("ipfs", "gc").expectSuccess();
                         return disk.free() > 80_000_000 ? "" : disk.free() + " bytes are free";
                     },
                     peer::log);
@@ -83,7 +83,7 @@ class FullDiskTest {
 
     private static void storeIn(ObjectNode json, Path place) {
         json.withObject("/maintenance/trash").put("retention", "24h");
- json.withObject("/maintenance/sizes").put("high_water_percent", 0);
+        json.withObject("/maintenance/sizes").put("high_water_percent", 0);
         json.putObject("datastore").putObject("rocksdb").put("folder", place.toString());
     }
 

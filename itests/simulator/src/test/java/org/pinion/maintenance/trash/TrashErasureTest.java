@@ -68,20 +68,20 @@ class TrashErasureTest {
     }
 
     @ParameterizedTest
- @ValueSource(booleans = {true, false})
- void theWholeTrashIsEmptiedOnFullDisks(boolean unpinnedBefore) {
- cluster.peers.forEach(peer -> peer.diskFull = !unpinnedBefore);
- a.operator().unpin(X);
- cluster.settle();
- cluster.peers.forEach(peer -> peer.diskFull = true);
+    @ValueSource(booleans = {true, false})
+    void theWholeTrashIsEmptiedOnFullDisks(boolean unpinnedBefore) {
+        cluster.peers.forEach(peer -> peer.diskFull = !unpinnedBefore);
+        a.operator().unpin(X);
+        cluster.settle();
+        cluster.peers.forEach(peer -> peer.diskFull = true);
 
- a.operator().lines("TrashEmpty");
+        a.operator().lines("TrashEmpty");
 
- assertThat(cluster.content.holders(X)).isEmpty();
- }
+        assertThat(cluster.content.holders(X)).isEmpty();
+    }
 
- @Test
- void itFailsForAsLongAsANodeHasAPinOfItsOwn() {
+    @Test
+    void itFailsForAsLongAsANodeHasAPinOfItsOwn() {
         SimulatedPeer c = cluster.peer(2);
         a.operator().unpin(X);
         cluster.settle();

@@ -167,7 +167,9 @@ final class ClusterTrash {
     /** The latest unpins of each peer. A peer whose disk is too full to list them does not count as failed, because it can still empty its trash. */
     List<Cid> latestCids() {
         TrashFilter all = new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, "", false);
-        return queries.askAll(retentions.keySet(), TrashProtocol.FIND, all.request(clock.millis(), true, PAGE, null)).stream()
+        return queries
+                .askAll(retentions.keySet(), TrashProtocol.FIND, all.request(clock.millis(), true, PAGE, null))
+                .stream()
                 .flatMap(outcome -> outcome.response().stream())
                 .flatMap(matches -> matches.pins().stream())
                 .map(TrashProtocol.Match::cid)

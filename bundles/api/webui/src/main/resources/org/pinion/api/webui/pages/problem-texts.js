@@ -34,7 +34,7 @@ const FAILED = ['Failed pins', '#/maintenance/failed'];
 const SCRUB = ['Scrub', '#/maintenance/scrub'];
 const POLICY = ['Cluster policy', '#/system/policy'];
 const SETTINGS = ['Settings', '#/system'];
-const FREE_SPACE = 'Unpin content and collect garbage, give the peer more storage, or add a peer.';
+const FREE_SPACE = 'Unpin content, empty the trash and collect garbage, give the peer more storage, or add a peer.';
 const FULL = {title: 'Storage is full on PEER', advice: `New content does not fit. ${FREE_SPACE}`, link: STORAGE, severe: true, topic: 'storage'};
 const LOW = {title: 'Storage is almost full on PEER', advice: FREE_SPACE, link: STORAGE, topic: 'storage'};
 
