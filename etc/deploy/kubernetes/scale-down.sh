@@ -62,7 +62,7 @@ for ((last = replicas - 1; last >= wanted && last > 0; last--)); do
     if $delete_volumes; then
         kube delete persistentvolumeclaim "data-ipfs-cluster-$last"
     else
-        echo "The volume claim data-ipfs-cluster-$last holds a removed peer. Before you scale up again, delete it," \
-            "or run: ipfs-cluster-ctl peers trust $peer" >&2
+        echo "The volume claim data-ipfs-cluster-$last still has the content of the removed peer." >&2
     fi
+    echo "A later pod ipfs-cluster-$last joins only after: ipfs-cluster-ctl peers trust ID_OF_THAT_POD" >&2
 done

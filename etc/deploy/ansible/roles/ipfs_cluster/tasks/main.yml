@@ -26,6 +26,16 @@
   tags:
     - config
 
+# After the removal of a peer, the secret admits no others. An inventory that lists the trusted peers decides by itself.
+- name: Admit a new peer to an existing cluster
+  ansible.builtin.include_tasks: admit.yml
+  when:
+    - not ansible_check_mode
+    - not __ipfs_cluster_file.stat.exists
+    - not __ipfs_cluster_is_new
+    - not __ipfs_cluster_files.service.cluster.follower_mode | default(false)
+    - __ipfs_cluster_files.service.consensus[ipfs_cluster_consensus].admit_by_secret | default(false)
+
 # Together: peers that need each other to begin get ready only then.
 - name: Start the peer
   ansible.builtin.systemd:

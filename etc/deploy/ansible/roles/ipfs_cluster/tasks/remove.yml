@@ -33,6 +33,15 @@
       throttle: 1
       changed_when: true
 
+- name: Remove the role's copies of the cluster's secrets
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: absent
+  loop:
+    - /etc/ipfs-cluster/admin.env
+    - /etc/ipfs-cluster/declared.json
+  when: ipfs_cluster_leave | bool
+
 - name: Stop the peer
   ansible.builtin.systemd:
     name: ipfs-cluster

@@ -45,6 +45,7 @@ import org.pinion.config.identity.PeerSecrets;
 import org.pinion.config.init.MemberTemplate;
 import org.pinion.config.live.ConfigAdminListener;
 import org.pinion.config.live.ConfigLog;
+import org.pinion.config.live.FolderErasure;
 import org.pinion.config.live.FrameworkComponentWatch;
 import org.pinion.config.live.RunningConfig;
 import org.pinion.config.live.RunningConsensus;
@@ -74,6 +75,7 @@ import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.MemberTemplates;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.config.SecretErasure;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.SettingsCatalog;
 import org.pinion.spi.consensus.Consensus;
@@ -82,6 +84,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.spi.records.RecordQuorum;
 
 /**
  * Reads the peer's files at start, offers {@link PeerFolder}, {@link Secrets}, {@link ClusterConfig} and {@link LiveConfig},
@@ -171,6 +174,7 @@ public final class PeerConfiguration {
 
         registrations.add(
                 context.registerService(ClusterSecretStore.class, new ServiceFileSecrets(started, secrets), null));
+        registrations.add(context.registerService(SecretErasure.class, new FolderErasure(started), null));
         FollowerTemplates templates = () -> parts.of(Peers.class)
                 .call(peers -> new FollowerTemplateBuilder(started.current(), invitedPeers()).create(peers))
                 .thenCompose(template -> endAdmission().thenApply(ended -> template));
@@ -182,7 +186,7 @@ public final class PeerConfiguration {
         registrations.add(context.registerService(Runnable.class, started::reloadBySignal, onReload));
     }
 
-    /** A template publishes the secret, so a peer that admits by secret returns none before that has ended. */
+    /** A template publishes the secret, so a peer that admits by secret returns none before a majority knows that this has ended. */
     private CompletionStage<Void> endAdmission() {
         ClusterConfig config = parts.of(ClusterConfig.class).now();
         CompletionStage<Void> written = parts.of(ClusterRecords.class)
@@ -190,7 +194,9 @@ public final class PeerConfiguration {
                         TrustRecord.ADMISSION_TABLE,
                         TrustRecord.ADMISSION_ENDED,
                         "a follower template was issued".getBytes(StandardCharsets.UTF_8)));
-        return config == null || config.joining().admitsBySecret() ? written : written.exceptionally(failure -> null);
+        return config == null || config.joining().admitsBySecret()
+                ? written.thenCompose(done -> parts.of(RecordQuorum.class).call(RecordQuorum::replicate))
+                : written.exceptionally(failure -> null);
     }
 
     private Map<PeerId, Boolean> invitedPeers() {

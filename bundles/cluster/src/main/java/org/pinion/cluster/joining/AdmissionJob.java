@@ -179,7 +179,9 @@ final class AdmissionJob implements BootstrapListener, MetricListener {
                 // The pings of the waiting writers wake the job.
                 return hasPassed(POLL_TIME, identifiedNanos) ? Next.IDLE : Next.after(POLL);
             }
-            writers.forEach(this::admit);
+            if (!writers.isEmpty() && (sync.get().isRefused() || admission.catchUpWithMajority())) {
+                writers.forEach(this::admit);
+            }
         }
         boolean undecided = unanswered || !recorded.keySet().containsAll(connected);
         return undecided && !hasPassed(POLL_TIME, identifiedNanos) ? Next.after(POLL) : Next.IDLE;

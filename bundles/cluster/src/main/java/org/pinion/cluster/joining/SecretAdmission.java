@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Caller;
@@ -70,6 +71,23 @@ public final class SecretAdmission {
                     CATCH_UP_TIMEOUT,
                     "reading the cluster's trust records");
             admit(peer);
+        }
+    }
+
+    /**
+     * Under CRDT, reads the records of a majority, and returns whether that has responded. A partitioned member would otherwise go on admitting
+     * after a removal or a follower template. Of two members each knows of both already, and so can still admit the other's replacement.
+     */
+    boolean catchUpWithMajority() {
+        RecordQuorum records = local.part(RecordQuorum.class).now();
+        try {
+            if (records != null && records.voters() > 2) {
+                Waits.await(records.catchUp(), CATCH_UP_TIMEOUT, "reading the cluster's trust records");
+            }
+            return true;
+        } catch (ClusterException e) {
+            LOG.info("no peer is admitted until a majority of the members responds: {}", e.getMessage());
+            return false;
         }
     }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
@@ -24,12 +25,10 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.PeerRemoval;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.toolkit.internal.TrustTables;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -46,8 +45,6 @@ final class CrdtRemovals {
     private final RemovalNotices notices;
     private final Part<NamedCluster> crdt;
     private final Part<PeerNames> names;
-    private final Part<ClusterConfig> config;
-    private final TrustTables tables;
     private final Queries queries;
 
     private record Ability(boolean able) {}
@@ -61,15 +58,13 @@ final class CrdtRemovals {
         this.notices = notices;
         crdt = peer.part(NamedCluster.class);
         names = peer.part(PeerNames.class);
-        config = peer.part(ClusterConfig.class);
-        tables = new TrustTables(peer.parts());
         queries = new Queries(peer.parts());
     }
 
     /** From now on, removes the members that ask for it. */
-    void answer(PeerRemoval removal) {
+    void answer(BiFunction<PeerId, Boolean, Cursor<PeerRemoval.Progress>> removal) {
         queries.answer(CAN_REMOVE, (caller, request) -> new Ability(covers(caller) && canRecord()));
-        queries.answerWithStream(LEAVE, (caller, request) -> removal.start(caller, request.force()));
+        queries.answerWithStream(LEAVE, (caller, request) -> removal.apply(caller, request.force()));
     }
 
     /**
@@ -130,15 +125,10 @@ final class CrdtRemovals {
 
     /** What the operator has to know after {@link #remove}. */
     String notice(boolean running) {
-        boolean secretAdmits = config.get().joining().admitsBySecret() && !tables.hasAdmissionEnded();
         return (snapshots.snapshot().trustsEverybody()
-                        ? "removed, but consensus.crdt.trusted_peers is \"*\", so it can still write and is a member again if it restarts"
+                        ? "removed, but consensus.crdt.trusted_peers is \"*\", so whoever has the cluster secret can still write"
                         : "removed and distrusted")
-                + (running ? "; stop its daemon now" : "; it was unreachable, so changes that only it has are given up")
-                + (secretAdmits
-                        ? ". Its machine still has the cluster secret and could join under a new identity; if you do not control it, rotate"
-                                + " the secret, starting with \"ipfs-cluster-ctl secrets create\""
-                        : "");
+                + (running ? "" : "; it was unreachable, so changes that only it has are given up");
     }
 
     /** Takes an unreachable peer of IPFS Cluster or a follower off the list until its next ping. Its trust stays. */

@@ -63,6 +63,7 @@ public final class MembershipModule {
                 new CrdtRemovals(peer, heartbeat.members(), notices),
                 raftRemovals,
                 new RemovalCatchUp(peer, gateway),
+                new RemovedSecrets(peer, selfRemoval),
                 removedPeers::forget);
         peers = new PeersService(peer, heartbeat, remover, this::joined);
         swarm = new SwarmConnectJob(peer, peers);

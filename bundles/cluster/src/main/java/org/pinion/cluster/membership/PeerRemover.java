@@ -69,11 +69,18 @@ final class PeerRemover implements PeerRemoval {
     private final RaftRemovals raft;
     private final RemovalCatchUp catchUp;
     private final RemovalQuorum witnesses;
+    private final RemovedSecrets secrets;
     private final Consumer<PeerId> forget;
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
     /** {@code forget} removes a peer from the peerstore. */
-    PeerRemover(LocalPeer peer, CrdtRemovals crdt, RaftRemovals raft, RemovalCatchUp catchUp, Consumer<PeerId> forget) {
+    PeerRemover(
+            LocalPeer peer,
+            CrdtRemovals crdt,
+            RaftRemovals raft,
+            RemovalCatchUp catchUp,
+            RemovedSecrets secrets,
+            Consumer<PeerId> forget) {
         self = peer.id();
         executors = peer.executors();
         workers = peer.workers();
@@ -90,19 +97,20 @@ final class PeerRemover implements PeerRemoval {
         this.raft = raft;
         this.catchUp = catchUp;
         witnesses = new RemovalQuorum(peer, catchUp);
+        this.secrets = secrets;
         this.forget = forget;
     }
 
     /** From now on, removes the members that ask for it. */
     void answer() {
-        crdt.answer(this);
+        crdt.answer((peer, force) -> peer.equals(self) ? start(peer, force) : new Removal(peer, force, true, true));
     }
 
     @Override
     public Cursor<Progress> start(PeerId peer, boolean force) {
         return peer.equals(self)
-                ? crdt.delegate(force).orElseGet(() -> new Removal(self, force, true))
-                : new Removal(peer, force, true);
+                ? secrets.outlasting(crdt.delegate(force).orElseGet(() -> new Removal(self, force, true, true)))
+                : new Removal(peer, force, true, false);
     }
 
     /** Runs a removal to its end, for as long as it makes progress. Blocks. */
@@ -118,7 +126,7 @@ final class PeerRemover implements PeerRemoval {
      */
     void leave(Duration limit) {
         long began = executors.nanoTime();
-        try (Removal removal = new Removal(self, false, false)) {
+        try (Removal removal = new Removal(self, false, false, true)) {
             while (removal.advance()) {
                 if (executors.nanoTime() - began > limit.toNanos()) {
                     throw new ClusterException(
@@ -207,6 +215,8 @@ final class PeerRemover implements PeerRemoval {
         private final boolean force;
         /** False for a peer that leaves on shutdown. */
         private final boolean distrusts;
+        /** Whether the command runs at the peer that it removes. */
+        private final boolean ownRequest;
         /** Whether the consensus itself ends memberships. */
         private final boolean hasMembers = quorum.now() != null;
 
@@ -217,7 +227,8 @@ final class PeerRemover implements PeerRemoval {
         private @Nullable ClusterException refusal;
         private boolean reachable;
 
-        Removal(PeerId peer, boolean force, boolean distrusts) {
+        Removal(PeerId peer, boolean force, boolean distrusts, boolean ownRequest) {
+            this.ownRequest = ownRequest;
             this.peer = peer;
             this.distrusts = distrusts;
             this.force = force;
@@ -306,7 +317,7 @@ final class PeerRemover implements PeerRemoval {
 
         private void checkSecrets() {
             Optional.ofNullable(keyring.now())
-                    .flatMap(secrets -> secrets.lossOnRemoval(peer))
+                    .flatMap(sealing -> sealing.lossOnRemoval(peer))
                     .ifPresent(loss -> {
                         if (!force) {
                             throw new ClusterException(
@@ -369,10 +380,24 @@ final class PeerRemover implements PeerRemoval {
         }
 
         private void endMembership() {
-            if (crdt.covers(peer)) {
+            boolean wasMember = distrusts && secrets.isMember(peer);
+            boolean underCrdt = crdt.covers(peer);
+            if (underCrdt) {
                 endCrdtMembership();
-                return;
+            } else {
+                endConsensusMembership();
             }
+            // A running peer erases nothing while too few members know of its removal; the operator then repeats it.
+            if (distrusts && (refusal == null || (underCrdt && !reachable))) {
+                String notice = Stream.of(
+                                progress.notice(), secrets.afterRemoval(peer, wasMember, reachable, force, ownRequest))
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining(". "));
+                progress = new Progress(progress.moved(), 0, progress.underReplicated(), false, notice);
+            }
+        }
+
+        private void endConsensusMembership() {
             if (hasMembers) {
                 raft.record(peer, reachable, distrusts);
             }

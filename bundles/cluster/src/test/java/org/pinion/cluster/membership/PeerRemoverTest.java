@@ -74,6 +74,7 @@ class PeerRemoverTest {
             new CrdtRemovals(fakes.peer, members, new RemovalNotices(fakes.peer, members)),
             new RaftRemovals(fakes.peer, members),
             new RemovalCatchUp(fakes.peer, fakes.writer),
+            new RemovedSecrets(fakes.peer, new SelfRemovalJob(fakes.peer, () -> steps.add("stop"))),
             peer -> steps.add("forget"));
     private int drainPins = 1;
     private int lastPins = 1;
@@ -141,6 +142,7 @@ class PeerRemoverTest {
             }
         });
         refuseRemovals();
+        respondToQueries(false);
     }
 
     @AfterEach
@@ -203,7 +205,12 @@ class PeerRemoverTest {
                 .containsExactly(
                         new PeerRemoval.Progress(1, 2, 1, false),
                         new PeerRemoval.Progress(2, 1, 2, false),
-                        new PeerRemoval.Progress(4, 0, 4, true));
+                        new PeerRemoval.Progress(
+                                4,
+                                0,
+                                4,
+                                true,
+                                "The peer has erased its configuration and the cluster's secrets, and stops"));
         assertThat(steps).containsExactly("drain", "remove", "forget", "drop");
         assertThat(closedJobs).containsExactly("drain", "drop");
         assertThat(Duration.ofNanos(fakes.executors.nanoTime() - began)).hasSeconds(3);
@@ -267,18 +274,18 @@ class PeerRemoverTest {
         assertThatThrownBy(() -> remove(B, false)).hasMessageContaining("a key would be lost, or use --force");
 
         assertThat(remove(B, true).get(0).notice())
-                .isEqualTo("removed and distrusted; stop its daemon now; a key would be lost");
+                .startsWith("removed and distrusted; a key would be lost. Stop its daemon now. ");
         assertThat(steps).containsExactly("forget", "drop");
     }
 
     @Test
-    void theOperatorIsToldThatTheSecretStillAdmitsTheMachine() {
+    void aRemovalEndsTheAdmissionByTheSecretAndSaysSo() {
         underCrdt(Pings.WRITER);
         fakes.joining(new JoinSettings(true, true, false, true));
-        assertThat(remove(B, true).get(0).notice()).contains("secrets create");
+        assertThat(remove(B, true).get(0).notice()).contains("New peers need an invitation");
+        assertThat(new TrustTables(fakes.peer.parts()).hasAdmissionEnded()).isTrue();
 
-        new TrustTables(fakes.peer.parts()).endAdmission("a follower");
-        assertThat(remove(B, false).get(0).notice()).doesNotContain("secrets create");
+        assertThat(remove(B, false).get(0).notice()).doesNotContain("New peers");
         assertThat(steps).doesNotContain("drain");
     }
 
@@ -370,7 +377,13 @@ class PeerRemoverTest {
                                 "call",
                                 query -> {
                                     queries.add((String) query[1]);
-                                    return completedFuture(Map.of("able", able));
+                                    return completedFuture(
+                                            switch ((String) query[1]) {
+                                                case "members.erase" ->
+                                                    Map.of("kept_in", List.of(), "keeps_cluster_secret", false);
+                                                case "members.standing" -> Map.of("writes", false);
+                                                default -> Map.of("able", able);
+                                            });
                                 },
                                 "stream",
                                 query -> {
@@ -425,7 +438,7 @@ class PeerRemoverTest {
         query(B, "members.leave");
 
         assertThat(members.snapshot().removed()).containsExactly(B);
-        assertThat(queries).containsExactly("members.removed");
+        assertThat(queries).startsWith("members.removed").doesNotContain("members.erase");
     }
 
     @Test

@@ -144,6 +144,10 @@ public final class TrustTables {
 
     /** Deletes the removals of a peer that have arrived here, and trusts it. Only for an operator's explicit command. */
     public void liftRemovals(PeerId peer) {
+        if (!of(peer).orElse(true)) {
+            // The removal stands for the end of the admission, which must outlast it.
+            endAdmission("the cluster secret was on the removed peer " + peer);
+        }
         removalsOf(peer).forEach(removals::delete);
         if (!of(peer).orElse(false)) {
             trust(peer);
@@ -158,14 +162,22 @@ public final class TrustTables {
         trust(peer);
     }
 
-    /** Whether the secret is known to peers that are no members. */
+    /** Whether the secret is known to peers that are no members. A removal implies that, so the two are in force from the same write. */
     public boolean hasAdmissionEnded() {
-        return admission.contains(TrustRecord.ADMISSION_ENDED);
+        return admission.contains(TrustRecord.ADMISSION_ENDED) || peers().containsValue(false);
+    }
+
+    /** Whether a template was issued for followers, or one of them has ended the admission. */
+    public boolean isSecretGivenToFollowers() {
+        return admission
+                .get(TrustRecord.ADMISSION_ENDED)
+                .filter(reason -> reason.contains("follower"))
+                .isPresent();
     }
 
     /** Ends the admission by secret for the whole cluster. The first reason is kept. */
     public void endAdmission(String reason) {
-        if (!hasAdmissionEnded()) {
+        if (!admission.contains(TrustRecord.ADMISSION_ENDED)) {
             admission.put(TrustRecord.ADMISSION_ENDED, reason);
         }
     }

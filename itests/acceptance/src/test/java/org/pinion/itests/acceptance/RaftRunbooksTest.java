@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -67,6 +68,7 @@ class RaftRunbooksTest {
     private List<TestPeer> peers;
 
     private NodeContent first;
+    private String settingsOfTheRemoved;
     private Set<String> pinsBeforeTheRebuild;
 
     @BeforeAll
@@ -97,10 +99,13 @@ class RaftRunbooksTest {
 
     @Test
     @Order(1)
-    void theApiIsServedOnTheClusterPortToClientsWithTheSecret() {
+    void theApiIsServedOnTheClusterPortToClientsWithTheSecretAndAToken() {
         String[] request = {"--host", b.clusterAddress(), "--secret", TestCluster.SECRET, "id"};
 
-        assertThat(Program.ours(Map.of(), folder, "ipfs-cluster-ctl", request).expectSuccess())
+        assertThat(Program.ours(Map.of(), folder, "ipfs-cluster-ctl", request).out())
+                .contains("Code: 401");
+        assertThat(Program.ours(Map.of("CLUSTER_TOKEN", b.token()), folder, "ipfs-cluster-ctl", request)
+                        .expectSuccess())
                 .contains(b.id());
     }
 
@@ -156,14 +161,16 @@ class RaftRunbooksTest {
 
     @Test
     @Order(5)
-    void aRemovedMemberEndsAndSetsItsStateAside() {
+    void aRemovedMemberEndsErasesItsSecretsAndSetsItsStateAside() throws IOException {
+        settingsOfTheRemoved = Files.readString(c.folder().resolve("service.json"));
         ManualSection removal = ManualSection.of("operate/peers-and-disks.md", "Remove a peer");
 
         new Runbook(List.of(b, c)).run(removal.block(0));
 
         peers = List.of(a, b);
         assertThat(c.awaitEnd()).isZero();
-        assertThat(c.folder().resolve("raft")).doesNotExist();
+        assertThat(Stream.of("raft", "service.json", "service.json.old.0", "operator.token", "pinion/removed"))
+                .noneMatch(name -> Files.exists(c.folder().resolve(name)));
         assertThat(c.folder().resolve("raft.old.0/pins")).exists();
         awaitMembers(a, 2);
         assertThat(a.ctl("pin", "ls").expectSuccess()).contains(added);
@@ -327,6 +334,7 @@ class RaftRunbooksTest {
     @Test
     @Order(15)
     void aRemovedMemberStartsWithoutPinsAndKeepsItsContent() throws Exception {
+        Files.writeString(c.folder().resolve("service.json"), settingsOfTheRemoved);
         Runbook.replaceSection(c, CHANGE_CONSENSUS.block(1));
         c.with("CLUSTER_CLOSEDUNTILJOINED", "false").start();
         peers = List.of(a, c);

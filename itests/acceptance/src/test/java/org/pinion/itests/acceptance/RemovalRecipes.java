@@ -13,5 +13,118 @@
  */
 package org.pinion.itests.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.TestPeer;
+
 /** A removed machine has nothing left that works. */
-interface RemovalRecipes extends OnTutorialCluster {}
+interface RemovalRecipes extends OnTutorialCluster {
+    @Test
+    @Order(Order.DEFAULT + 10)
+    default void aPeerThatIsRemovedInOrderErasesTheSecretsAndACopyOfThemAdmitsNobody() throws Exception {
+        TestPeer a = cluster().a();
+        TestPeer c = cluster().c();
+        NodeContent content = NodeContent.add(a, "for members only", "--wait");
+        String secret = clusterSecret(c);
+        String recovery = recoverySecret(c);
+        c.ctl("config", "set", "--peer", c.name(), "informer.disk.metric_ttl", "29s")
+                .expectSuccess();
+        assertThat(filesWith(c, secret)).contains("service.json", "service.json.old.0");
+        assertThat(filesWith(c, recovery)).isNotEmpty();
+
+        Program.Result removed = a.ctl("peers", "rm", c.id());
+
+        removed.expectSuccess();
+        assertThat(removed.err()).contains("has erased", "need an invitation").doesNotContain("eplaced");
+        assertThat(c.awaitEnd()).isZero();
+        cluster().forget(c);
+        assertThat(filesWith(c, secret)).isEmpty();
+        assertThat(filesWith(c, recovery)).isEmpty();
+        assertThat(c.folder().resolve("operator.token")).doesNotExist();
+        assertThat(c.folder().resolve("pinion/removed")).as(c::log).doesNotExist();
+        assertThat(c.folder().resolve("removed-settings.json")).content().contains("29s");
+        assertThat(List.of(clusterSecret(a), recoverySecret(a))).containsExactly(secret, recovery);
+
+        c.service("init", "--private").expectSuccess();
+        Path export = c.folder().resolve("pins.jsonl");
+        c.service("state", "export", "-o", export.toString()).expectSuccess();
+        assertThat(export).isEmptyFile();
+        assertThat(Path.of(export + ".records")).doesNotExist();
+
+        try (TestPeer intruder = cluster().newMachine()) {
+            intruder.with("CLUSTER_SECRET", secret).service("init", "--private").expectSuccess();
+            intruder.keepShippedSettings().startWithoutWaiting("--bootstrap", a.clusterAddress());
+            // A member reports this once it has the peer's pings, which would have admitted it.
+            awaitProblem(a, "does not trust " + intruder.id());
+            assertThat(intruder.get("/health/ready").body()).contains("has not admitted this peer");
+            assertThat(content.isStoredOn(intruder)).isFalse();
+            intruder.stop();
+            assertThat(filesWith(intruder, content.text())).isEmpty();
+        }
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 11)
+    default void aForcedRemovalReplacesTheSecretsThatTheMachineHas() throws Exception {
+        TestPeer a = cluster().a();
+        TestPeer b = cluster().b();
+        TestPeer c = cluster().c();
+        String secret = clusterSecret(c);
+        String recovery = recoverySecret(c);
+
+        Program.Result removed = a.ctl("peers", "rm", "--force", c.id());
+
+        removed.expectSuccess();
+        assertThat(removed.err()).contains("Replaced: the cluster secret", "Replaced: the recovery secret");
+        assertThat(clusterSecret(b)).isEqualTo(clusterSecret(a)).isNotEqualTo(secret);
+        assertThat(clusterSecret(c)).isEqualTo(secret);
+        Await.until(
+                "the removed peer cannot connect",
+                RaftPeers.LIMIT,
+                () -> c.log().contains("compare cluster.secret") ? "" : "it is still connected",
+                c::log);
+        cluster().forget(c);
+        awaitProblem(b, "recovery-secret-unsaved");
+        String replaced = recoverySecret(b);
+        assertThat(replaced).isNotEqualTo(recovery);
+        assertThat(removed.err() + a.log()).doesNotContain(replaced, clusterSecret(a));
+        assertThat(filesWith(c, replaced)).isEmpty();
+
+        cluster().complete();
+        assertThat(clusterSecret(cluster().c()))
+                .as("the secret of an invited peer")
+                .isEqualTo(clusterSecret(a));
+    }
+
+    private static String clusterSecret(TestPeer peer) {
+        return peer.configuration().at("/cluster/secret").asText();
+    }
+
+    private static String recoverySecret(TestPeer peer) {
+        return peer.ctl("secrets", "recovery").expectSuccess().strip();
+    }
+
+    private static void awaitProblem(TestPeer peer, String text) {
+        Await.until(
+                peer.name() + " reports " + text,
+                RaftPeers.LIMIT,
+                () -> {
+                    String health = peer.get("/health/cluster").body();
+                    return health.contains(text) ? "" : health;
+                },
+                peer::log);
+    }
+
+    private static List<String> filesWith(TestPeer peer, String text) {
+        return peer.bash("grep -rlsF -D skip --exclude-dir=cache -e '" + text + "' . | cut -c3-")
+                .out()
+                .lines()
+                .toList();
+    }
+}

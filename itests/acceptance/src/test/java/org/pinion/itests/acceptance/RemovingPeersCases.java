@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -40,6 +41,17 @@ abstract class RemovingPeersCases {
     RemovingPeersCases(ContentCluster cluster) {
         this.cluster = cluster;
         first = cluster.peer(0);
+    }
+
+    @Test
+    @Order(0)
+    void whereEverybodyIsTrustedTheSecretOpensTheApiOnTheClusterPort() {
+        String secret = first.configuration().at("/cluster/secret").asText();
+        String[] request = {"--host", first.clusterAddress(), "--secret", secret, "id"};
+
+        assertThat(Program.ours(Map.of(), first.folder(), "ipfs-cluster-ctl", request)
+                        .expectSuccess())
+                .contains(first.id());
     }
 
     @Test

@@ -74,6 +74,9 @@ class ReplacedMachinesTest {
     @ValueSource(strings = {"crdt", "raft"})
     void aClusterOutlivesAllItsMachinesAndStaysClosed(String consensus) throws Exception {
         TestPeer first = found(consensus).start();
+        if (consensus.equals("raft")) {
+            theSecretAloneOpensNoApiOnTheClusterPort(first);
+        }
         createUsers(first);
         anonymous.start();
         TestPeer second = joinWhileTheInviterIsSilent(first);
@@ -109,6 +112,17 @@ class ReplacedMachinesTest {
             aBackupOutlivesAllMachines(export);
         }
         assertThat(anonymous.admitted()).isEmpty();
+    }
+
+    /** The cluster is public and has no token yet, so its API on loopback needs none. */
+    private void theSecretAloneOpensNoApiOnTheClusterPort(TestPeer peer) throws Exception {
+        assertThat(peer.post("/pins/bafkqaaa").status()).isEqualTo(200);
+        String secret = peer.configuration().at("/cluster/secret").asText();
+        String[] unpin = {"--host", peer.clusterAddress(), "--secret", secret, "pin", "rm", "bafkqaaa"};
+
+        assertThat(Program.ours(Map.of(), folder, "ipfs-cluster-ctl", unpin).out())
+                .contains("Code: 401");
+        assertThat(peer.delete("/pins/bafkqaaa").status()).isEqualTo(200);
     }
 
     private void aBackupOutlivesAllMachines(String export) throws Exception {
@@ -336,7 +350,13 @@ class ReplacedMachinesTest {
             String listed = ctl(newest, "peers", "ls");
             return listed.contains(old.id()) ? "" : listed;
         });
+        boolean isLost = !old.isRunning();
         ctl(members.get(0), "peers", "rm", old.name());
+        String before = recoverySecret;
+        recoverySecret = ctl(members.get(0), "secrets", "recovery");
+        assertThat(recoverySecret.equals(before))
+                .as("the recovery secret stays")
+                .isNotEqualTo(isLost);
         old.close();
         await("the old peer is forgotten", () -> {
             String listed = ctl(newest, "peers", "ls");

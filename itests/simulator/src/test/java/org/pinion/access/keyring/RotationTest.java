@@ -71,7 +71,11 @@ class RotationTest {
                 .provide(
                         EndpointProvider.class,
                         new KeyringEndpoints(
-                                services.context(), peer.get(Secrets.class), store, peer.get(EventLog.class)));
+                                services.context(),
+                                peer.get(Secrets.class),
+                                store,
+                                peer.get(EventLog.class),
+                                peer.process().executors()));
     }
 
     @Test

@@ -35,9 +35,11 @@ import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.access.Sealer;
+import org.pinion.spi.config.SecretErasure;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.state.SimulatedImport;
 import org.pinion.toolkit.internal.RemoteAccess;
+import org.pinion.toolkit.internal.TrustTables;
 
 /** How the members follow the decisions about remote access. */
 @Tag("slow")
@@ -207,13 +209,14 @@ class RemoteMembersTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
-    void aRemovedMemberIsAProblemUntilTheAuthorityIsReplaced(Mode mode) throws IOException {
+    void aMemberThatHasNotErasedTheKeyOfTheAuthorityLosesItWithItsRemoval(Mode mode) throws IOException {
         start(mode, 3);
         open(0);
         String former = remote.fingerprint(0);
         SimulatedPeer removed = cluster.peer(2);
 
-        cluster.peer(0).operator().removePeer(removed.id.toString());
+        String notice =
+                cluster.peer(0).operator().removePeer(removed.id.toString()).notice();
         if (mode == Mode.CRDT) {
             cluster.run(Duration.ofSeconds(8));
             assertThat(remote.listeners(2))
@@ -232,13 +235,46 @@ class RemoteMembersTest {
                     .isEmpty();
         }
         assertThat(vouchesFor(0, 0, 1)).isTrue();
+        String replaced = remote.fingerprint(0);
+        assertThat(remote.fingerprint(1)).isEqualTo(replaced).isNotEqualTo(former);
+        assertThat(notice).contains("login --fingerprint " + replaced + " 'https://192.0.2.1:9494'");
+        assertThat(remote.problems(1)).noneMatch(text -> text.startsWith("remote-"));
+
+        cluster.peer(0).operator().forceRemoval(removed.id.toString());
+        remote.pass();
+        assertThat(remote.fingerprint(0)).as("after a repetition").isEqualTo(replaced);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Mode.class)
+    void theAuthorityStaysIfTheRemovedMemberHasErasedItsSecrets(Mode mode) throws IOException {
+        start(mode, 3);
+        open(0);
+        String fingerprint = remote.fingerprint(0);
+        SimulatedPeer removed = cluster.peer(2);
+        removed.process().services.put(SecretErasure.class, () -> new SecretErasure.Remains(List.of(), false));
+
+        cluster.peer(0).operator().removePeer(removed.id.toString());
+        remote.pass();
+
+        assertThat(remote.fingerprint(1)).isEqualTo(fingerprint);
+        assertThat(remote.problems(1)).isEmpty();
+    }
+
+    @Test
+    void aDistrustedMemberIsAProblemUntilTheAuthorityIsReplaced() throws IOException {
+        start(Mode.CRDT, 3);
+        open(0);
+        String former = remote.fingerprint(0);
+
+        new TrustTables(cluster.peer(0).process().parts).distrust(cluster.peer(2).id);
+        remote.pass();
         assertThat(remote.problems(1))
                 .singleElement()
                 .asString()
                 .contains("remote-authority-exposed", "remote open --new-authority");
 
         open(0, "new-authority=true");
-
         assertThat(remote.fingerprint(1)).isEqualTo(remote.fingerprint(0)).isNotEqualTo(former);
         assertThat(remote.problems(1)).isEmpty();
     }

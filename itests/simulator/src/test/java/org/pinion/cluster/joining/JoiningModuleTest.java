@@ -65,10 +65,11 @@ class JoiningModuleTest {
         cluster = new SimulatedCluster(Mode.CRDT, 1);
         SimulatedPeer founder = start(cluster.addPeer(), true);
         SimulatedPeer removed = other(false);
-        tables(founder).distrust(removed.id);
         SimulatedPeer replacement = other(false);
         other(true).kill();
         cluster.settle();
+        other(false);
+        tables(founder).distrust(removed.id);
         other(false);
 
         assertThat(tables(replacement).peers())

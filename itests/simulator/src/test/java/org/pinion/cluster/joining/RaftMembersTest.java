@@ -146,6 +146,21 @@ class RaftMembersTest {
     }
 
     @Test
+    void afterARemovalTheSecretAdmitsNoNewIdentityEvenIfTheRemovalIsLifted() {
+        startAdmittingBySecret();
+        remove(1, cluster.peer(2));
+        SimulatedPeer peer = startOutsider();
+
+        assertThatThrownBy(() -> askToJoin(peer)).hasMessageContaining("does not trust");
+        tables().liftRemovals(cluster.peer(2).id);
+        assertThatThrownBy(() -> askToJoin(peer)).hasMessageContaining("does not trust");
+
+        tables().trust(peer.id);
+        askToJoin(peer);
+        assertThat(stateOf(peer).role()).isEqualTo(MemberState.Role.MEMBER);
+    }
+
+    @Test
     void whereEverybodyIsTrustedARemovedPeerThatJoinsAgainIsNoLongerRecordedAsRemoved() {
         cluster.start(3).peers.forEach(peer -> peer.trusts = anybody -> true);
         SimulatedPeer peer = cluster.peer(2);

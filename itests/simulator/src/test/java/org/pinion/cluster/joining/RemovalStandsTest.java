@@ -468,7 +468,7 @@ class RemovalStandsTest {
     }
 
     @Test
-    void aRestartedSurvivorAdmitsAgainOnceTheLostMemberIsRemoved() {
+    void afterARemovalTheSecretAdmitsNoNewIdentity() {
         remover.kill();
         away.start();
         SimulatedPeer replacement = join(away);
@@ -476,8 +476,31 @@ class RemovalStandsTest {
 
         away.operator().removePeer(remover.id.toString());
         cluster.settle();
+        assertThat(trusts(away, replacement)).isFalse();
+        assertThat(replacement.process().hasJoined()).isFalse();
 
+        tables(away).trust(replacement.id);
+        cluster.settle();
         assertThat(replacement.process().hasJoined()).isTrue();
         assertThat(replacement.node.copies).contains(CID);
+    }
+
+    @Test
+    void aPartitionedMemberAdmitsNobodyWhileTheOthersRemoveAPeer() {
+        aware.add(join(remover));
+        removed = join(remover);
+        SimulatedPeer intruder = cluster.addPeer();
+        cluster.partition(away.index, intruder.index);
+        cluster.settle();
+        remover.operator().removePeer(removed.id.toString());
+
+        intruder.bootstrap.add(away);
+        intruder.start();
+        cluster.settle();
+        assertThat(trusts(away, intruder)).isFalse();
+
+        cluster.partition();
+        cluster.settle();
+        assertThat(List.of(remover, away)).noneMatch(member -> trusts(member, intruder));
     }
 }

@@ -151,8 +151,9 @@ class MembersTest extends RepairFixture {
         List<Cid> pins = pins(3, 0);
         cluster.settle();
 
-        assertThat(remove(at, "peer0"))
-                .isEqualTo(new PeerRemoval.Progress(3, 0, 0, true, "removed and distrusted; stop its daemon now"));
+        PeerRemoval.Progress last = remove(at, "peer0");
+        assertThat(last).isEqualTo(new PeerRemoval.Progress(3, 0, 0, true, last.notice()));
+        assertThat(last.notice()).startsWith("removed and distrusted. Stop its daemon now. ");
         assertThat(node(1).copies).containsAll(pins);
         assertThatThrownBy(() -> cluster.peer(0).operator().unpin(pins.get(0))).hasMessageContaining("was removed");
         cluster.peers.forEach(SimulatedPeer::start);

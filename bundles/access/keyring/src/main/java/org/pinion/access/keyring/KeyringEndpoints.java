@@ -38,8 +38,10 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.events.EventLog;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.internal.SecretReplacement;
 import org.pinion.toolkit.query.Queries;
 
 /** Declares and serves the commands that rotate the cluster secret. They are for administrators, and none shows a secret. */
@@ -58,13 +60,17 @@ public final class KeyringEndpoints implements EndpointProvider {
             BundleContext context,
             @Reference Secrets secrets,
             @Reference ClusterSecretStore store,
-            @Reference EventLog events) {
+            @Reference EventLog events,
+            @Reference Executors executors) {
         self = secrets.peerId();
         this.store = store;
         parts = new Parts(context);
         queries = new Queries(parts);
         LocalKeyring local = new LocalKeyring(store, parts.of(Host.class, "(pinion.host=cluster)"), events::publish);
         queries.answer(LocalKeyring.QUERY, (caller, request) -> local.answer(request));
+        parts.provide(
+                SecretReplacement.class,
+                new ClusterSecretReplacement(store, parts, executors.clock(), this::rotateWithout));
     }
 
     @Override
@@ -136,8 +142,19 @@ public final class KeyringEndpoints implements EndpointProvider {
         return action.apply(rotation(excluded), store.read());
     }
 
-    /** Followers and untrusted peers never take part, because a rotation is how they are shut out. */
+    private synchronized void rotateWithout(PeerId removed) {
+        String remedy = "Correct that and repeat \"ipfs-cluster-ctl peers rm --force " + removed
+                + "\", or change the secret by hand";
+        rotation(List.of(removed.toString()), remedy).runAll(store::read);
+    }
+
     private Rotation rotation(List<String> excluded) {
+        return rotation(
+                excluded, "Correct that, or leave a peer out with --exclude PEER and change its secret by hand");
+    }
+
+    /** Followers and untrusted peers never take part, because a rotation is how they are shut out. */
+    private Rotation rotation(List<String> excluded, String remedy) {
         PeerNames members = parts.of(PeerNames.class).get();
         Set<PeerId> leftOut = new HashSet<>();
         excluded.forEach(peer -> leftOut.add(members.resolve(peer)));
@@ -149,7 +166,7 @@ public final class KeyringEndpoints implements EndpointProvider {
         List<PeerId> participants = members.members().stream()
                 .filter(peer -> peer.equals(self) || (policy.isTrusted(peer) && !leftOut.contains(peer)))
                 .toList();
-        return new Rotation(self, participants, members, queries);
+        return new Rotation(self, participants, members, queries, remedy);
     }
 
     private SecretFingerprints row(PeerId peer, KeyringState state) {

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pinion.access.keyring.LocalKeyring.Request;
 import org.pinion.ipld.multiformats.PeerId;
@@ -44,9 +45,11 @@ final class Rotation {
     private final List<PeerId> participants;
     private final PeerNames names;
     private final Queries queries;
+    private final String remedy;
 
-    /** {@code participants} includes {@code self}. */
-    Rotation(PeerId self, List<PeerId> participants, PeerNames names, Queries queries) {
+    /** {@code participants} includes {@code self}, and {@code remedy} says how to go on if one of them is not ready. */
+    Rotation(PeerId self, List<PeerId> participants, PeerNames names, Queries queries, String remedy) {
+        this.remedy = remedy;
         this.self = self;
         this.participants = List.copyOf(participants);
         this.names = names;
@@ -113,6 +116,21 @@ final class Rotation {
                 + " accept only the secret " + remaining + ".";
     }
 
+    /** Runs all steps. A rotation that is under way is ended first, because a peer that was removed meanwhile knows its secret too. */
+    void runAll(Supplier<ClusterSecrets> own) {
+        if (!own.get().others().isEmpty()
+                || status().values().stream()
+                        .anyMatch(state -> !state.previous().isEmpty())) {
+            if (status().values().stream().map(KeyringState::current).distinct().count() > 1) {
+                switchOver(own.get());
+            }
+            remove(own.get());
+        }
+        add(own.get());
+        switchOver(own.get());
+        remove(own.get());
+    }
+
     private static String randomSecret() {
         byte[] secret = new byte[NetworkSecret.BYTES];
         RANDOM.nextBytes(secret);
@@ -133,8 +151,8 @@ final class Rotation {
             }
         });
         if (!lines.isEmpty()) {
-            throw refusal("nothing was changed, because these peers are not ready:\n" + String.join("\n", lines)
-                    + "\nCorrect that, or leave a peer out with --exclude PEER and change its secret by hand");
+            throw refusal("nothing was changed, because these peers are not ready:\n" + String.join("\n", lines) + "\n"
+                    + remedy);
         }
     }
 

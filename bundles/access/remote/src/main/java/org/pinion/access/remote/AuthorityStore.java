@@ -110,6 +110,23 @@ final class AuthorityStore implements SealedValues {
                         members));
     }
 
+    /** Adds to a commit that a peer can no longer open the key; false if there is no authority. */
+    boolean forgetHolder(Commit commit, PeerId peer) {
+        Optional<Stored> current = current();
+        current.ifPresent(stored -> {
+            Authority row = stored.row();
+            List<String> others = row.members().stream()
+                    .filter(id -> !id.equals(peer.toString()))
+                    .toList();
+            commit.put(
+                    tables.authorities,
+                    stored.fingerprint(),
+                    new Authority(row.generation(), row.created(), row.publicKey(), row.sealedKey(), others));
+            commit.delete(tables.addresses, peer.toString());
+        });
+        return current.isPresent();
+    }
+
     /** The peers that could open the current key and are no longer members. */
     List<PeerId> formerHolders() {
         Set<String> holders = new TreeSet<>();

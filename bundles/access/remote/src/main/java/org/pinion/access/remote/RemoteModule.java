@@ -20,7 +20,9 @@ import org.pinion.spi.access.Sealer;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.SecretReplacement;
 import org.pinion.toolkit.job.Job;
+import org.pinion.toolkit.table.Commits;
 
 /** The parts of this bundle that exist once remote access is used. */
 record RemoteModule(RemoteListeners listeners, RemoteMember member, RemoteCommands commands) {
@@ -35,6 +37,7 @@ record RemoteModule(RemoteListeners listeners, RemoteMember member, RemoteComman
                 new RemoteMember(tables, roster, authorities, certificates, listeners, parts, executors, job);
         MemberSurvey survey = new MemberSurvey(tables, roster, member, parts);
         parts.provide(SealedValues.class, authorities);
+        parts.provide(SecretReplacement.class, new AuthorityReplacement(authorities, listeners, new Commits(parts)));
         parts.provide(ProblemSource.class, member);
         parts.of(Sealer.class).listen(job::retryNow);
         List.of(tables.authorities, tables.overrides, tables.addresses).forEach(rows -> rows.listen(key -> job.wake()));

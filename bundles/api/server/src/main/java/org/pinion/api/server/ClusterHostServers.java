@@ -30,17 +30,21 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.api.server.auth.AccessControl;
 import org.pinion.api.server.dispatch.ApiHandler;
+import org.pinion.common.http.ExtraListener;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.TrustInForce;
+import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.observations.OperationListener;
 
 /**
- * Serves the REST API on the cluster's libp2p host under Raft, where every peer that knows the secret is trusted. It is
- * not served under CRDT, because the secret may be shared with untrusted peers.
+ * Serves the REST API on the cluster's libp2p host under Raft. The secret alone opens it only where every peer is trusted, as in IPFS
+ * Cluster; otherwise a client needs a credential. It is not served under CRDT, because the secret may be shared with followers.
  */
 @Component(
         name = "org.pinion.api.server.clusterhost",
@@ -56,7 +60,7 @@ public final class ClusterHostServers {
     private final Lane retries;
     private final Host host;
     private final Set<HttpApi> apis = new HashSet<>();
-    private @Nullable Consensus raft;
+    private volatile @Nullable Consensus raft;
 
     /** Notified of every request. */
     @Reference(cardinality = MULTIPLE, policy = DYNAMIC)
@@ -120,7 +124,31 @@ public final class ClusterHostServers {
         servers.open(
                 api,
                 before -> new ServerRegistry.Opened(
-                        ApiServer.open(new ApiHandler(api, access, () -> listeners, memory), host), null));
+                        ApiServer.open(new ApiHandler(new OnClusterHost(api), access, () -> listeners, memory), host),
+                        null));
+    }
+
+    /** A client has a new identity for each connection, so it is trusted only if everybody is. */
+    private final class OnClusterHost extends ExtraListener {
+        private final String name;
+
+        OnClusterHost(HttpApi api) {
+            super(api, "", api::settings);
+            name = api.name();
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public AccessSettings access() {
+            AccessSettings own = super.access();
+            return raft instanceof TrustPolicy trust && TrustInForce.trustsEverybody(trust)
+                    ? own
+                    : new AccessSettings(AccessSettings.Authentication.REQUIRED, List.of(), own.allowedHosts());
+        }
     }
 
     @Deactivate

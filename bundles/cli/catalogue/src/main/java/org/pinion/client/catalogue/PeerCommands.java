@@ -72,13 +72,15 @@ final class PeerCommands {
                         is unreachable is removed at once, and the pins left with too few copies are counted. The command \
                         also fails while moves are paused or outside their hours; running it again continues the drain.
 
-                        Under raft the peer then leaves the cluster, is distrusted, and its daemon stops. Under crdt all peers forget and \
-                        distrust it, and you stop its daemon. Half of the members must be reachable, rounded up and not counting \
+                        The peer is then distrusted, erases its configuration and the cluster's secrets, and stops. With --force, or if \
+                        it does not confirm that, the members replace the cluster secret, the recovery secret and the certificate \
+                        authority instead, and the command says what clients have to do. Under crdt, half of the members must be reachable, rounded up and not counting \
                         that peer, or the command refuses. A peer of IPFS Cluster is only drained, and the command fails.
                         """,
                         List.of(Example.of("{} 12D3KooW…", "drains a peer and ends its membership")),
                         List.of(Option.flag(
-                                "do not wait for the pins to move or for other members; content can be lost", "force")),
+                                "do not wait for the pins to move or for other members, and replace the cluster's secrets; content can be lost",
+                                "force")),
                         PeerCommands::remove),
                 new Command<>(
                         "config diff",

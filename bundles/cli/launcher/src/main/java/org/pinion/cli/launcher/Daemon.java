@@ -49,6 +49,7 @@ public final class Daemon {
             Optional<StoreMarker> marker = reading.store().map(store -> new StoreMarker(folder, store));
             if (marker.isPresent()) {
                 marker.get().check(flags);
+                RemovedPeerCleanup.beforeUse(folder, reading.store().orElseThrow());
             }
             if (flags.containsKey(NewStoreFlag.PROPERTY)) {
                 DaemonLog.of(surroundings, flags.getOrDefault("pinion.loglevel", ""))
@@ -56,11 +57,13 @@ public final class Daemon {
                                 + " before the next start, or an unmounted disk will go unnoticed");
             }
             lock.writePid();
-            return KarafLauncher.run(
+            int status = KarafLauncher.run(
                     folder,
                     new BootFeatures(folder, reading.features()),
                     flags,
                     () -> marker.ifPresent(one -> one.remember(surroundings.err())));
+            reading.store().ifPresent(store -> RemovedPeerCleanup.afterStop(folder, store, surroundings.err()));
+            return status;
         }
     }
 

@@ -106,6 +106,7 @@ public final class StoppedPeer {
             Store section =
                     reading.store().orElseThrow(() -> new CommandFailed("creating datastore: unknown datastore"));
             new StoreMarker(folder, section).check(flags);
+            RemovedPeerCleanup.beforeUse(folder, section);
             lock.writePid();
             DatastoreFactory factory = Providers.one(
                     DatastoreFactory.class, one -> one.name().equals(section.factory()), section.factory());

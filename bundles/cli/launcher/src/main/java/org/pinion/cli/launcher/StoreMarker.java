@@ -72,6 +72,11 @@ final class StoreMarker {
         }
     }
 
+    /** Whether this is the store that the peer has opened last. */
+    boolean isRemembered() throws IOException {
+        return Files.exists(file) && root.resolve(read()).equals(store) && hasData(store);
+    }
+
     private String read() throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                 .replace("\0", "")

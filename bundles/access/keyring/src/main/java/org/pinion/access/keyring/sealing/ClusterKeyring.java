@@ -185,6 +185,22 @@ final class ClusterKeyring implements Sealer, Keyring {
 
     /** Replaces the recovery secret, and has the values sealed with the new one. */
     RecoverySecret rotate(List<SealedValues> values) {
+        String warnings = replaceRecoverySecret(values);
+        RecoverySecret rotated = recoverySecret();
+        return new RecoverySecret(
+                rotated.secret(), rotated.hint() + " Earlier backups need the former secret." + warnings);
+    }
+
+    /** The ID of the recovery secret; empty while this peer has no sealing secret. */
+    Optional<String> recoveryId() {
+        List<SealingSecret> stored = secrets.stored();
+        return stored.isEmpty()
+                ? Optional.empty()
+                : Optional.of(records.read().recoverySecret(stored).id());
+    }
+
+    /** As {@link #rotate}, but returns only its warnings, each with a blank before it. */
+    String replaceRecoverySecret(List<SealedValues> values) {
         records.table().unwritable().ifPresent(reason -> {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "the recovery secret was not rotated: " + reason);
         });
@@ -210,17 +226,13 @@ final class ClusterKeyring implements Sealer, Keyring {
         records.write();
         exchange();
         int left = values.stream().mapToInt(SealedValues::reseal).sum();
-        RecoverySecret rotated = recoverySecret();
-        return new RecoverySecret(
-                rotated.secret(),
-                rotated.hint() + " Earlier backups need the former secret."
-                        + (left == 0
-                                ? ""
-                                : " Warning: " + ReportTexts.count(left, "value")
-                                        + " could not be sealed again; repeat the rotation later.")
-                        + (secrets.configured().isEmpty()
-                                ? ""
-                                : " Warning: names.publisher.secret opens the new secret too. If others know it, change it on all peers and rotate again."));
+        return (left == 0
+                        ? ""
+                        : " Warning: " + ReportTexts.count(left, "value")
+                                + " could not be sealed again; repeat the rotation later.")
+                + (secrets.configured().isEmpty()
+                        ? ""
+                        : " Warning: names.publisher.secret opens the new secret too. If others know it, change it on all peers and rotate again.");
     }
 
     /** The recovery secret, with a warning if the records have secrets that it does not open. */

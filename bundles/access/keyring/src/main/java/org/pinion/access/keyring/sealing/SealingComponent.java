@@ -37,10 +37,12 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.Keyring;
 import org.pinion.toolkit.internal.SecretRecovery;
+import org.pinion.toolkit.internal.SecretReplacement;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -64,6 +66,7 @@ public final class SealingComponent {
     private final SecretRecords records;
     private final Supplier<ClusterKeyring> keyrings;
     private final List<SealedValues> values;
+    private final ExposedSecrets exposed;
     private final Job job;
     private final AtomicBoolean hasNewSecrets = new AtomicBoolean();
 
@@ -91,6 +94,7 @@ public final class SealingComponent {
         records = new SecretRecords(self, secrets, parts, executors.clock());
         SecretExchange exchange = new SecretExchange(self, secrets, records, parts);
         keyrings = () -> new ClusterKeyring(self, secrets, records, exchange, parts);
+        exposed = new ExposedSecrets(parts, executors.clock());
         job = Job.define("keyring.secrets", JobScope.EVERY_PEER, parts, executors)
                 .needs(records.table().storage(), parts.of(PeerNames.class))
                 .build(this::synchronize);
@@ -98,6 +102,9 @@ public final class SealingComponent {
         exchange.answer();
         parts.provide(SecretRecovery.class, (saved, given) -> BackupRecovery.plan(secrets, saved, given));
         parts.provide(EndpointProvider.class, this::endpoints);
+        parts.provide(SecretReplacement.class, new RecoveryReplacement(keyrings, values, exposed));
+        parts.provide(ProblemSource.class, exposed);
+        exposed.listen(job::wake);
         records.table().listen(key -> job.wake());
         job.wake();
     }
@@ -119,7 +126,7 @@ public final class SealingComponent {
                                 .alias("secret recovery")
                                 .example("{}", "prints the secret; store it apart from the backups")
                                 .shownAs("{secret}"))
-                        .jsonOf((self, call) -> self.keyrings.get().recoverySecret()),
+                        .jsonOf((self, call) -> self.shown(self.keyrings.get().recoverySecret())),
                 Endpoint.post(
                                 "SecretRecoveryRotate",
                                 "/secret/recovery/rotate",
@@ -130,7 +137,12 @@ public final class SealingComponent {
                         .command(EndpointCommand.of("secrets rotate-recovery")
                                 .example("{}", "prints the new secret; keep the former one for earlier backups")
                                 .shownAs("{secret}"))
-                        .jsonOf((self, call) -> self.keyrings.get().rotate(List.copyOf(self.values))));
+                        .jsonOf((self, call) -> self.shown(self.keyrings.get().rotate(List.copyOf(self.values)))));
+    }
+
+    private RecoverySecret shown(RecoverySecret secret) {
+        exposed.recoverySecretShown();
+        return secret;
     }
 
     private void secretsAdded() {
@@ -150,8 +162,9 @@ public final class SealingComponent {
         if (hasNewSecrets.getAndSet(false)) {
             register();
         }
+        boolean isExposed = exposed.refresh(() -> keyrings.get().recoveryId());
         if (secrets.stored().isEmpty() && records.table().isEmpty()) {
-            return Next.IDLE;
+            return isExposed ? INTERVAL : Next.IDLE;
         }
         keyrings.get().exchange();
         if (records.table().unwritable().isEmpty()) {

@@ -27,6 +27,9 @@ import org.pinion.toolkit.table.TableRows;
 
 /** What the cluster records say about the sealing secrets: their wrapped copies, and which peer has which. Any thread; blocks. */
 final class SecretRecords {
+    /** The table of {@link ExposedSecrets}. */
+    static final String EXPOSED_TABLE = "exposed-secrets";
+
     private final PeerId self;
     private final SealingSecrets secrets;
     private final InstantSource clock;
