@@ -66,6 +66,11 @@ public class ExtraListener implements HttpApi {
     }
 
     @Override
+    public boolean isPublicToPages() {
+        return api.isPublicToPages();
+    }
+
+    @Override
     public Optional<Part<ApiAuthenticator>> authenticator() {
         return api.authenticator();
     }

@@ -73,7 +73,13 @@ public final class UnauthenticatedListeners {
      * @param hasUsers whether an authenticator has been in use on this peer
      */
     public static List<Finding> of(LoadedConfig loaded, ComponentSelection selection, boolean hasUsers) {
-        boolean inUse = hasUsers || selection.configuresAuthenticator();
+        boolean inUse = hasUsers
+                || selection.configuresAuthenticator()
+                || hasPasswords(selection)
+                || !loaded.marks()
+                        .configured()
+                        .and(loaded.marks().marks().required())
+                        .isPublic();
         List<ActiveSection> writable = new ArrayList<>();
         boolean besideProtected = inUse;
         for (ActiveSection section : selection.active().values()) {
@@ -97,6 +103,13 @@ public final class UnauthenticatedListeners {
         return findings.stream()
                 .filter(finding -> !finding.addresses().isEmpty())
                 .toList();
+    }
+
+    /** Whether one of the APIs that accept writes has passwords. */
+    public static boolean hasPasswords(ComponentSelection selection) {
+        return selection.active().values().stream()
+                .anyMatch(section ->
+                        WRITABLE.contains(section.label()) && section.secrets().containsKey(CREDENTIALS));
     }
 
     private static boolean isProtected(ActiveSection section, boolean inUse) {

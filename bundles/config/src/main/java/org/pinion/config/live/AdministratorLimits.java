@@ -148,7 +148,8 @@ final class AdministratorLimits {
                     .allMatch(address -> kept.contains(address) || kept.contains(onAllInterfaces(address)));
         }
         if (path.equals("allowed_hosts")) {
-            return !after.texts(path).contains("*") && !after.texts(path).containsAll(before.texts(path));
+            return !before.texts(path).stream()
+                    .allMatch(name -> name.equals("*") || after.texts(path).contains(name));
         }
         return path.equals("ssl_acme") && before.bool(path) != after.bool(path);
     }

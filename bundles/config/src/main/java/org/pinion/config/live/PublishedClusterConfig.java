@@ -31,5 +31,6 @@ record PublishedClusterConfig(
         boolean prefersTls,
         boolean acceptsPlugins,
         JoinSettings joining,
-        boolean configuresAuthenticator)
+        boolean configuresAuthenticator,
+        boolean hasApiPasswords)
         implements ClusterConfig {}

@@ -234,7 +234,8 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
                 values.bool("prefer_tls"),
                 values.bool("accept_plugins"),
                 ClusterSettingsReader.joining(next, flags),
-                next.selection().configuresAuthenticator()));
+                next.selection().configuresAuthenticator(),
+                UnauthenticatedListeners.hasPasswords(next.selection())));
         List<ActiveSection> sections = new ArrayList<>(next.selection().active().values());
         sections.add(ActiveSection.of(Schema.CLUSTER, values));
         try {

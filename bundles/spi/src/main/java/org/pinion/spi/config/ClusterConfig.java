@@ -75,4 +75,9 @@ public interface ClusterConfig {
     default boolean configuresAuthenticator() {
         return false;
     }
+
+    /** Whether one of the APIs that can unpin has {@code basic_auth_credentials}, which makes all of them require authentication. */
+    default boolean hasApiPasswords() {
+        return false;
+    }
 }

@@ -27,8 +27,8 @@ import org.pinion.spi.config.SectionValues;
  * @param authentication when callers have to authenticate; {@link HttpSettings#credentials} require it in any case
  * @param trustedProxies the reverse proxies whose {@code X-Forwarded-For} is believed: {@code /ip4} or {@code /ip6} addresses,
  *     optionally followed by {@code /ipcidr}
- * @param allowedHosts the DNS names under which the API is served while it requires no authentication. {@code *.example.org} matches
- *     all subdomains, and {@code *} every name
+ * @param allowedHosts the DNS names under which browsers are served while the API requires no authentication. {@code *.example.org}
+ *     matches all subdomains, and {@code *} every name if the API {@link HttpApi#isPublicToPages}
  */
 @PluginApi
 public record AccessSettings(Authentication authentication, List<Multiaddr> trustedProxies, List<String> allowedHosts) {
@@ -41,14 +41,14 @@ public record AccessSettings(Authentication authentication, List<Multiaddr> trus
         allowedHosts = List.copyOf(allowedHosts);
     }
 
-    /** Settings that allow every host name. */
+    /** Settings that allow the host names which no public DNS server resolves. */
     public AccessSettings(Authentication authentication, List<Multiaddr> trustedProxies) {
-        this(authentication, trustedProxies, List.of("*"));
+        this(authentication, trustedProxies, List.of("*.localhost", "*.internal", "*.svc", "*.cluster.local"));
     }
 
     /** When an API without {@code basic_auth_credentials} requires authentication. */
     public enum Authentication {
-        /** From the moment that an {@link org.pinion.spi.access.Authenticator} is in use. */
+        /** While {@link org.pinion.spi.access.ApiAuthentication#isRequired}. */
         AUTO,
         /** Always. */
         REQUIRED,

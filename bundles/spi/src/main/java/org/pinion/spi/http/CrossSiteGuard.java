@@ -81,16 +81,31 @@ public final class CrossSiteGuard {
         return RESERVED.contains(name.toLowerCase(Locale.ROOT));
     }
 
+    /**
+     * Returns whether a browser may have sent a request. A page can omit {@code Referer} and, in Firefox, replace {@code User-Agent}, but
+     * {@code Accept-Language} stays. Node.js sends that too, with {@code Sec-Fetch-Mode}, which browsers never send without
+     * {@code Sec-Fetch-Site}.
+     */
+    public static boolean isFromBrowser(Exchange.Request request) {
+        return pageOrigin(request).isPresent()
+                || (isReading(request)
+                        && request.header("accept-language").isPresent()
+                        && request.header("sec-fetch-mode").isEmpty());
+    }
+
+    private static boolean isReading(Exchange.Request request) {
+        return request.method().equals("GET") || request.method().equals("HEAD");
+    }
+
     private static Optional<String> pageOrigin(Exchange.Request request) {
         String origin = header(request, "origin");
         if (!origin.isEmpty()) {
             return Optional.of(origin);
         }
         // Browsers omit Origin only from GET and HEAD. Other programs that call themselves Mozilla may still POST.
-        boolean reading = request.method().equals("GET") || request.method().equals("HEAD");
         String referer = header(request, "referer");
         boolean browser = !header(request, "sec-fetch-site").isEmpty()
-                || (reading
+                || (isReading(request)
                         && (!referer.isEmpty() || header(request, "user-agent").startsWith("Mozilla")));
         return browser ? Optional.of(originOf(referer)) : Optional.empty();
     }

@@ -47,6 +47,14 @@ public interface HttpApi {
     }
 
     /**
+     * Whether every web page may read what this API serves without credentials, as from a gateway. Only then does {@code *} in
+     * {@code allowed_hosts} and {@code cors_allowed_origins} apply to requests without credentials. Must not block.
+     */
+    default boolean isPublicToPages() {
+        return false;
+    }
+
+    /**
      * The authenticator of this API alone: {@link Part#of} a fixed one, or a service. With one, the API always requires authentication,
      * and accepts neither the peer's tokens nor {@code basic_auth_credentials}. While the part is absent, requests that need a caller get
      * status 503. It is read for every request, and must not block.

@@ -19,13 +19,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Listeners that a password does not cover are reported, and a reload does not remove a password unasked. */
+/** A password closes all APIs that can unpin, those that are opened by name are reported, and a reload does not remove a password unasked. */
 @UsesSinglePeer
 class AuthenticationTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -42,8 +44,13 @@ class AuthenticationTest {
                 .contains(open)
                 .doesNotContain("can be used");
         assertThat(single.startLog()).contains(open[0] + " accepts writes without authentication");
-        assertThat(peer.get("/health/ready").body()).contains(CODE).contains(open);
+        assertThat(peer.get("/health/ready").body()).contains(CODE).doesNotContain(open);
+        assertThat(Rest.send("GET", peer.apiPort(), "/health/ready", peer.operatorToken())
+                        .body())
+                .contains(open);
         awaitProblem(peer);
+
+        assertThePasswordClosesTheOtherApis(peer);
 
         peer.changeConfiguration(json -> rest(json).putNull("basic_auth_credentials"));
         assertThat(shell(peer, "cluster:config-reload").expectSuccess()).contains(CREDENTIALS + ": removed");
@@ -51,6 +58,25 @@ class AuthenticationTest {
         assertThat(peer.service("config", "check").expectSuccess()).contains("can be used");
 
         assertUnsavedPasswordSurvives(peer);
+    }
+
+    private static void assertThePasswordClosesTheOtherApis(TestPeer peer) throws Exception {
+        List<String> others = List.of("ipfsproxy", "kuborpc", "pinsvcapi");
+        peer.reconfigure(
+                json -> others.forEach(api -> json.withObject("/api/" + api).remove("authentication")));
+
+        for (String api : others) {
+            String method = api.equals("pinsvcapi") ? "DELETE" : "POST";
+            String unpin = api.equals("pinsvcapi") ? "/pins/bafkqaaa" : "/api/v0/pin/rm?arg=bafkqaaa";
+            assertThat(Rest.send(method, peer.port(api), unpin).status())
+                    .as(api)
+                    .isEqualTo(401);
+            assertThat(Rest.send(method, peer.port(api), unpin, peer.operatorToken())
+                            .status())
+                    .as(api)
+                    .isNotIn(401, 403, 503);
+        }
+        assertThat(peer.service("config", "check").expectSuccess()).contains("can be used");
     }
 
     private static void assertUnsavedPasswordSurvives(TestPeer peer) throws Exception {

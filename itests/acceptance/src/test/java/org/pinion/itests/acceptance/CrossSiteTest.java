@@ -17,6 +17,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -60,11 +61,13 @@ class CrossSiteTest {
 
     @BeforeAll
     static void configure(SinglePeer single) {
-        // The guards are tested with the sections that init writes.
+        // The guards are tested with the sections that a plain init writes, as that of IPFS Cluster does.
         TestPeer fresh = new TestPeer("fresh", folder.resolve("fresh"));
-        fresh.service("init", "--ipfs", "embedded").expectSuccess();
+        fresh.service("init").expectSuccess();
         ObjectNode initial = new ObjectMapper().createObjectNode();
         fresh.changeConfiguration(json -> initial.setAll(json.withObject("/api")));
+        JsonNode plainOrigins = initial.at("/restapi/cors_allowed_origins");
+        assertThat(plainOrigins).hasToString("[\"*\"]");
         peer = single.reset(json -> {
             ObjectNode api = (ObjectNode) json.get("api");
             api.setAll(initial.retain("ipfsproxy", "pinsvcapi"));
@@ -75,7 +78,8 @@ class CrossSiteTest {
             api.withObject("/ipfsproxy")
                     .put("listen_multiaddress", loopback(PROXY))
                     .put("node_multiaddress", loopback(NODE));
-            api.withArray("/ipfsproxy/allowed_hosts").add("cluster.test");
+            api.withArray("/ipfsproxy/allowed_hosts").add("cluster.test").add("*.cluster.local");
+            api.withObject("/restapi").set("cors_allowed_origins", plainOrigins);
             api.withObject("/pinsvcapi").put("http_listen_multiaddress", loopback(PINNING));
             api.putObject("gateway").put("http_listen_multiaddress", loopback(GATEWAY));
             api.putObject("webui");
@@ -203,28 +207,40 @@ class CrossSiteTest {
 
     @Test
     void foreignPagesReadTheRestApiOnlyIfTheirOriginIsNamed() throws Exception {
-        assertThat(send(peer.apiPort(), "GET /id", FOREIGN).head()).doesNotContain("Access-Control-Allow-Origin");
+        Wire.Answer refused = send(peer.apiPort(), "GET /allocations", FOREIGN);
+        assertThat(refused.status()).isEqualTo(403);
+        assertThat(refused.head()).doesNotContain("Access-Control-Allow-Origin");
 
         set("api.restapi.cors_allowed_origins", "https://example.org");
         Wire.Answer named = send(peer.apiPort(), "GET /id", FOREIGN);
-        set("api.restapi.cors_allowed_origins", "none");
+        set("api.restapi.cors_allowed_origins", "*");
         assertThat(named.head()).contains("Access-Control-Allow-Origin: https://example.org");
     }
 
     @Test
-    void aReboundNameIsRefusedAndTheNamesOfContainersAreServed() throws Exception {
+    void aReboundPageIsRefusedWhileCurlAndTheNamesOfContainersAreServed() throws Exception {
+        String browser = "User-Agent: Mozilla/5.0";
+        String cid = pinned("rebound");
+        String unpin = "DELETE /pins/" + cid + " HTTP/1.1\r\nHost: page.example\r\nConnection: close\r\n";
+        assertThat(Wire.send(peer.apiPort(), (unpin + "Origin: http://page.example\r\n\r\n").getBytes(UTF_8))
+                        .status())
+                .isEqualTo(403);
+        assertThat(isPinned(cid)).isTrue();
+        assertThat(Wire.send(peer.apiPort(), (unpin + "\r\n").getBytes(UTF_8)).status())
+                .isEqualTo(200);
         for (var api : Map.of(peer.apiPort(), "/id", PINNING, "/pins", PROXY, "/api/v0/pin/ls")
                 .entrySet()) {
-            RawResponse refused = RawResponse.get(api.getKey(), "rebound.example.org:9094", api.getValue());
+            RawResponse refused = RawResponse.get(api.getKey(), "rebound.example.org:9094", api.getValue(), browser);
             assertThat(refused.status()).isEqualTo(403);
             assertThat(refused.body()).contains("rebound.example.org", "allowed_hosts");
             for (String host : List.of("cluster0:9094", "peer-0.pinion.default.svc.cluster.local", "[::1]:9094")) {
-                assertThat(RawResponse.get(api.getKey(), host, api.getValue()).status())
+                assertThat(RawResponse.get(api.getKey(), host, api.getValue(), browser)
+                                .status())
                         .as(host)
                         .isEqualTo(200);
             }
         }
-        assertThat(RawResponse.get(peer.apiPort(), "rebound.example.org", "/health/ready")
+        assertThat(RawResponse.get(peer.apiPort(), "rebound.example.org", "/health/ready", browser)
                         .status())
                 .isEqualTo(200);
     }
@@ -329,6 +345,9 @@ class CrossSiteTest {
         set("api.restapi", "{\"cors_allowed_origins\":[\"*\"],\"allowed_hosts\":[\"*.test\"]}");
         try (Browser browser = browser("foreign")) {
             browser.driver().get("http://foreign.test:" + GATEWAY + "/ipfs/" + page);
+            String read = "fetch(arguments[0]).then(() => 'read', () => 'blocked').then(arguments[1])";
+            assertThat(browser.driver().executeAsyncScript(read, "http://127.0.0.1:" + peer.apiPort() + "/allocations"))
+                    .isEqualTo("blocked");
             for (String host : new String[] {"http://127.0.0.1:", "http://cluster.test:"}) {
                 Object outcomes = browser.driver()
                         .executeAsyncScript(

@@ -57,6 +57,7 @@ class CtlTest {
             "contexts ls|lab",
             "contexts use lab|lab",
             "logout|lab",
+            "console|/ui",
             "contexts rm lab|Removed",
             "peers ls --sort name|peer",
             "peers rm PEER|it is the only member",

@@ -55,6 +55,9 @@ final class SinglePeer implements AutoCloseable {
             TestPeer.serveAllApis(json);
             json.withObject("/api").remove("gateway");
             json.withObject("/api/restapi").putObject("basic_auth_credentials").put("me", "first");
+            for (String open : List.of("ipfsproxy", "kuborpc", "pinsvcapi")) {
+                json.withObject("/api/" + open).put("authentication", "none");
+            }
         });
         return single.start("--bootstrap", single.bootstrapAddress);
     }

@@ -35,7 +35,7 @@ import org.pinion.spi.endpoint.EndpointCommand;
 /** Every shipped command, built in or declared with an endpoint, follows the convention in {@code bundles/api/restapi/README.md}. */
 class CommandConventionTest {
     private static final Set<String> SINGLE_WORDS = words(
-            "add cat commands completion explain follower-template get id login logout ls overview publish recover share status sync version whoami");
+            "add cat commands completion console explain follower-template get id login logout ls overview publish recover share status sync version whoami");
 
     /** The nouns of IPFS Cluster, and things of which a cluster has one. */
     private static final Set<String> SINGULAR_NOUNS = words(

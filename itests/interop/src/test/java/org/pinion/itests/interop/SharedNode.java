@@ -16,6 +16,7 @@ package org.pinion.itests.interop;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,9 @@ final class SharedNode {
                     json.withObject("/cluster").put("secret", "");
                     TestPeer.serveAllApis(json);
                     json.withObject("/api/pinsvcapi/basic_auth_credentials").put(USER, PASSWORD);
+                    for (String open : List.of("restapi", "ipfsproxy", "kuborpc")) {
+                        json.withObject("/api/" + open).put("authentication", "none");
+                    }
                     ArrayNode listen =
                             json.withObject("/ipfs_connector/embedded").putArray("listen_multiaddresses");
                     ADDRESSES.values().forEach(listen.add(UNSUPPORTED)::add);

@@ -70,7 +70,10 @@ final class RemoteCluster implements AutoCloseable {
         move(peer.index, address(peer.index));
         TestServices services = peer.process().services;
         services.put(
-                ApiAuthentication.class, stub(ApiAuthentication.class, Map.of("isInUse", none -> authenticationIsOn)));
+                ApiAuthentication.class,
+                stub(
+                        ApiAuthentication.class,
+                        Map.of("isInUse", none -> authenticationIsOn, "isRequired", none -> authenticationIsOn)));
         addApi(peer, "restapi");
         Map<String, ServiceRegistration<HttpListening>> published = new HashMap<>();
         AtomicReference<List<HttpApi>> apis = new AtomicReference<>(List.of());

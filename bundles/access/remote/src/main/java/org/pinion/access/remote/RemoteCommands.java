@@ -172,17 +172,21 @@ final class RemoteCommands {
     private void confirm(EndpointCall call, String user) {
         boolean isOn = authentication.get().isInUse()
                 || restApi().filter(api -> !api.credentials().isEmpty()).isPresent();
+        boolean isClosed = isOn || authentication.get().isRequired();
         if (!isOn && user.isEmpty()) {
             throw new HttpStatusException(
                     409,
-                    "remote access needs authentication, which is off; \"remote open --user NAME\" switches it on, and creates"
-                            + " that user with an administrator's token");
+                    isClosed
+                            ? "remote access needs a user, and the cluster has no tokens; \"remote open --user NAME\" creates that user"
+                                    + " with an administrator's token"
+                            : "remote access needs authentication, which is off; \"remote open --user NAME\" switches it on, and creates"
+                                    + " that user with an administrator's token");
         }
         List<String> warnings = new ArrayList<>();
-        if (!isOn) {
+        if (!isClosed) {
             warnings.add("Authentication is off. This adds the user " + user
                     + " with an administrator's token, which switches it on:"
-                    + " the APIs of all members then refuse requests without credentials, also on their own machines.");
+                    + " the APIs of all members then refuse requests without credentials.");
         }
         if (call.flag("new-authority") && authorities.current().isPresent()) {
             warnings.add(

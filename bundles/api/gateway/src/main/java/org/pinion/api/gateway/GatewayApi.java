@@ -163,6 +163,11 @@ public final class GatewayApi implements HttpApi {
     }
 
     @Override
+    public boolean isPublicToPages() {
+        return true;
+    }
+
+    @Override
     public AccessSettings access() {
         AccessSettings own = configuredAccess;
         return isClosedByPrivacy()

@@ -33,7 +33,6 @@ import org.pinion.spi.access.Requirement;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.AccessSettings;
-import org.pinion.spi.http.CrossSiteGuard;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -158,28 +157,7 @@ public final class PinningServiceApi implements HttpApi {
         PinStatusJson.error(exchange, status, reason, message);
     }
 
-    /**
-     * The default CORS settings allow any origin but no {@code Authorization} header, which every client of this protocol
-     * sends. They would therefore show the pins only to pages that are not its clients.
-     */
-    private void refuseForeignReader(Exchange.Request request) {
-        HttpSettings.Cors cors = settings.cors();
-        boolean anyOrigin =
-                cors.allowedOrigins().isEmpty() || cors.allowedOrigins().contains("*");
-        boolean forClients = cors.allowedHeaders().stream()
-                .anyMatch(name -> name.equals("*") || name.equalsIgnoreCase("authorization"));
-        if (anyOrigin && !forClients && request.header("origin").isPresent()) {
-            CrossSiteGuard.foreignOrigin(request).ifPresent(origin -> {
-                throw new ClusterException(
-                        ErrorCode.FORBIDDEN,
-                        "pages of " + origin + " may not read pins here; name the origin in"
-                                + " api.pinsvcapi.cors_allowed_origins");
-            });
-        }
-    }
-
     private CompletionStage<Void> list(Exchange exchange) {
-        refuseForeignReader(exchange.request());
         return isOperator(exchange) ? pins.list(exchange) : requests.list(exchange);
     }
 
@@ -189,7 +167,6 @@ public final class PinningServiceApi implements HttpApi {
     }
 
     private CompletionStage<Void> get(Exchange exchange) {
-        refuseForeignReader(exchange.request());
         return isOperator(exchange) ? pins.get(exchange) : requests.get(exchange);
     }
 

@@ -23,7 +23,6 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Components;
 import org.pinion.spi.cluster.Components.Row;
@@ -39,6 +38,7 @@ import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.http.CrossSiteGuard;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.PinParameters;
@@ -253,7 +253,7 @@ final class HealthRoutes {
     /** Whether the peer can do its work; who answers at all is alive, which {@code /health} tells. */
     private CompletionStage<Void> ready(Exchange exchange) {
         List<String> missing = missingParts();
-        List<Problem> problems = problems(exchange.caller());
+        List<Problem> problems = problems(exchange);
         boolean isReady = missing.isEmpty();
         Secrets own = identity.now();
         if (own != null) {
@@ -275,11 +275,12 @@ final class HealthRoutes {
     }
 
     /** The texts of problems can name CIDs, which a cluster with authentication shows only to callers who see all pins. */
-    private List<Problem> problems(Caller caller) {
+    private List<Problem> problems(Exchange exchange) {
         Health cluster = health.now();
         List<Problem> all = cluster == null ? List.of() : cluster.problems();
         ApiAuthentication state = authentication.now();
-        if (caller.seesAllPins() || (state != null && !state.isRequired())) {
+        if (exchange.caller().seesAllPins()
+                || (state != null && !state.isRequired() && !CrossSiteGuard.isFromBrowser(exchange.request()))) {
             return all;
         }
         return all.stream()

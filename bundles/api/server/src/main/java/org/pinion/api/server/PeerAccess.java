@@ -39,6 +39,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Authenticator;
+import org.pinion.spi.access.BrowserSignIn;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.consensus.JoinState;
@@ -57,10 +58,10 @@ import org.slf4j.LoggerFactory;
 /** Connects the {@link AccessControl} of all APIs to the peer's authenticators, audit log and folder. Thread-safe. */
 @Component(
         name = "org.pinion.api.server.access",
-        service = {PeerAccess.class, ApiAuthentication.class, ProblemSource.class},
+        service = {PeerAccess.class, ApiAuthentication.class, BrowserSignIn.class, ProblemSource.class},
         immediate = true,
         configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class PeerAccess implements ApiAuthentication, ProblemSource {
+public final class PeerAccess implements ApiAuthentication, BrowserSignIn, ProblemSource {
     /** Covers the start of the peer and the replacement of a bundle. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -74,6 +75,7 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
     private final LastingProblem missing;
     private final LastingProblem unsaved;
     private final Parts parts;
+    private volatile boolean hasApiPasswords;
     private boolean authenticatorConfigured;
     private boolean closedUntilJoined;
     private @Nullable JoinState joinState;
@@ -90,7 +92,7 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
         file = folder.own().resolve(FILE);
         writes = executors.lane("api.server.access", 1);
         control = new AccessControl(executors.clock(), executors::nanoTime, file, writes::executeAlways, audit::now);
-        control.closedBySettings(() -> !privacy.ofContent().isPublic());
+        control.closedBySettings(() -> hasApiPasswords || !privacy.ofContent().isPublic());
         operatorToken = new OperatorToken(folder.root());
         try {
             control.operatorToken(operatorToken.readOrCreate());
@@ -116,6 +118,7 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
         ClusterConfig section = config.now();
         if (section != null) {
             authenticatorConfigured = section.configuresAuthenticator();
+            hasApiPasswords = section.hasApiPasswords();
             closedUntilJoined = section.joining().closedUntilJoined();
         }
         control.authenticatorStarting(authenticatorConfigured || starting.now() != null);
@@ -192,6 +195,16 @@ public final class PeerAccess implements ApiAuthentication, ProblemSource {
     @Override
     public String internalToken() {
         return control.internalToken();
+    }
+
+    @Override
+    public String createCode(String authorization) {
+        return control.browserSignIn().createCode(authorization);
+    }
+
+    @Override
+    public String redeem(String code) {
+        return control.browserSignIn().redeem(code);
     }
 
     @Override

@@ -47,6 +47,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.BrowserSignIn;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.http.AccessSettings;
@@ -123,22 +124,81 @@ class AccessControlTest {
     }
 
     @Test
-    void onlyAnApiWithoutAuthenticationChecksTheHostName() throws IOException {
+    void onlyAnApiWithoutAuthenticationChecksTheHostNameOfBrowsers() throws IOException {
+        String browser = "User-Agent: Mozilla/5.0\r\n";
         api.inUse = false;
         api.access = AccessSettings.of(Map.of("allowed.hosts", "peer.example,*.Cluster.example"));
         open();
 
         for (String allowed : List.of("PEER.example.:80", "a.b.cluster.example", "service", "192.0.2.1", "[::1]:1")) {
             host = allowed;
-            assertThat(send("GET /mine")).as(host).contains("OPERATOR");
+            assertThat(send("GET /mine", browser)).as(host).contains("OPERATOR");
         }
         for (String foreign : List.of("a.peer.example", "mycluster.example", "127.0.0.1.example")) {
             host = foreign;
-            assertThat(send("GET /mine")).contains("403: ", host, "allowed_hosts");
-            assertThat(send("GET /open")).contains("ANONYMOUS");
+            assertThat(send("GET /mine", browser)).contains("403: ", host, "allowed_hosts");
+            assertThat(send("GET /open", browser)).contains("ANONYMOUS");
         }
         api.inUse = true;
-        assertThat(send("GET /mine", api.bearer(Role.READ))).contains("USER ada");
+        assertThat(send("GET /mine", browser, api.bearer(Role.READ))).contains("USER ada");
+    }
+
+    @Test
+    void theWildcardOfHostsLetsNoReboundPageInWhileOtherClientsUseAnyName() throws IOException {
+        api.inUse = false;
+        api.access = AccessSettings.of(Map.of("allowed.hosts", "*"));
+        host = "page.example";
+        open();
+
+        assertThat(send("DELETE /things/1", "Origin: http://page.example\r\n")).contains("403: ", "allowed_hosts");
+        for (String trace : List.of(
+                "Referer: http://page.example/", "User-Agent: Mozilla/5.0", "User-Agent: curl\r\nAccept-Language: *")) {
+            assertThat(send("GET /mine", trace + "\r\n")).as(trace).contains("403: ", "allowed_hosts");
+        }
+        for (String client : List.of(
+                "User-Agent: curl/8.5.0",
+                "User-Agent: Go-http-client/1.1\r\nAccept-Encoding: gzip",
+                "User-Agent: node\r\nAccept-Language: *\r\nSec-Fetch-Mode: cors")) {
+            assertThat(send("GET /mine", client + "\r\n")).as(client).contains("OPERATOR");
+            assertThat(send("DELETE /things/1", client + "\r\n")).as(client).contains("OPERATOR");
+        }
+    }
+
+    @Test
+    void theWildcardOfOriginsAppliesOnlyToRequestsWithCredentials() throws IOException {
+        String page = "Origin: http://page.example\r\n";
+        String allowed = "Access-Control-Allow-Origin";
+        api.inUse = false;
+        open();
+
+        assertThat(send("GET /mine", page))
+                .contains("403: ", "cors_allowed_origins")
+                .doesNotContain(allowed);
+        assertThat(send("GET /mine", "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: no-cors\r\n"))
+                .contains("403: ");
+        assertThat(send("GET /open", page)).contains("ANONYMOUS").doesNotContain(allowed);
+        assertThat(send("OPTIONS /mine", page, "Access-Control-Request-Method: GET\r\n"))
+                .doesNotContain(allowed);
+        assertThat(send("GET /mine", "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: navigate\r\n"))
+                .as("a link")
+                .contains("OPERATOR");
+
+        api.inUse = true;
+        assertThat(send("GET /open", page)).doesNotContain(allowed);
+        assertThat(send("GET /mine", page, api.bearer(Role.READ))).contains("USER ada", allowed + ": *");
+    }
+
+    @Test
+    void aBrowserSessionActsAsTheTokenThatHasCreatedItAndEndsWithIt() throws IOException {
+        open();
+        String header = api.bearer(Role.READ).replace("Authorization:", "").strip();
+        BrowserSignIn browsers = control.browserSignIn();
+        String session = "Authorization: Bearer " + browsers.redeem(browsers.createCode(header)) + "\r\n";
+
+        assertThat(send("GET /mine", session)).contains("USER ada");
+        assertThat(send("DELETE /things/1", session)).contains("403: ");
+        api.tokens.clear();
+        assertThat(send("GET /mine", session)).contains("401: ", "revoked");
     }
 
     @Test

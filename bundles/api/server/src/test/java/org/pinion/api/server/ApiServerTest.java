@@ -275,8 +275,9 @@ class ApiServerTest {
 
     @Test
     void addsCrossOriginHeadersForAllowedMethods() throws IOException {
+        api.change(EchoApi.with(api.settings(), Optional.empty(), Map.of("me", "secret"), Optional.empty()));
         open(api);
-        assertThat(get("/id", "Origin: https://a.example\r\n"))
+        assertThat(get("/id", "Origin: https://a.example\r\n" + basic("me:secret")))
                 .contains("Access-Control-Allow-Origin: *\r\n")
                 .contains("Access-Control-Expose-Headers: X-A, X-B\r\n")
                 .as("never all origins and credentials")
@@ -289,7 +290,7 @@ class ApiServerTest {
     @Test
     void refusesChangesThatPagesOfOtherSitesSend() throws IOException {
         open(api);
-        String own = "Host: peer.example:9094\r\nOrigin: http://peer.example:9094\r\n";
+        String own = "Host: peer.internal:9094\r\nOrigin: http://peer.internal:9094\r\n";
         assertThat(post("Host: x\r\nOrigin: https://a.example\r\n"))
                 .startsWith("HTTP/1.1 403")
                 .contains("https://a.example");

@@ -29,12 +29,15 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.Authenticator;
+import org.pinion.spi.access.BrowserSignIn;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.http.AccessSettings.Authentication;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpListening;
@@ -61,6 +64,7 @@ public final class Console {
     private final BundleContext context;
     private final Parts parts;
     private final Part<HttpApi> rest;
+    private final Part<ApiAuthentication> authentication;
     private final Lane lane;
     private final Workers workers;
     private final List<Route> routes;
@@ -85,6 +89,7 @@ public final class Console {
         this.settings = ConsoleSettings.of(SectionValues.of(section));
         this.parts = new Parts(context);
         this.rest = parts.of(HttpApi.class, "(component.name=org.pinion.api.restapi)");
+        this.authentication = parts.of(ApiAuthentication.class);
         this.lane = executors.lane("api.webui", MAX_CHANGES);
         this.workers = executors.workers("api.webui.search", 1, 1);
         List<Route> all = new ArrayList<>();
@@ -95,6 +100,7 @@ public final class Console {
         all.add(new Route("Members", "GET", "/ui/api/members", new MembersRoute(parts)::answer));
         all.addAll(new SettingsRoutes(parts, this::rules).routes());
         all.add(new Route("SignIn", "GET", "/ui/api/sign-in", Route.Access.ANYONE, this::offerSignIn));
+        all.addAll(new SignInLinks(parts.of(BrowserSignIn.class)).routes());
         all.addAll(new Pages(new ConsoleFiles(context)).routes());
         this.routes = List.copyOf(all);
         parts.provide(PublicGateway.class, () -> settings.gateway());
@@ -114,8 +120,12 @@ public final class Console {
 
     private CompletionStage<Void> offerSignIn(Exchange exchange) {
         HttpApi api = rest.get();
+        ApiAuthentication server = authentication.now();
+        Authentication mode = api.access().authentication();
         return SignInOffer.of(
-                        api.access().authentication(),
+                        mode == Authentication.AUTO && server != null && server.isRequired()
+                                ? Authentication.REQUIRED
+                                : mode,
                         !api.settings().credentials().isEmpty(),
                         authenticators.stream()
                                 .filter(Authenticator::isInUse)

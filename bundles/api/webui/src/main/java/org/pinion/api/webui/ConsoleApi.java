@@ -58,10 +58,10 @@ record ConsoleApi(HttpApi rest, List<Route> routes) implements HttpApi, BrowserA
                 own.requestLog());
     }
 
-    /** An issuer sends the browser back to the console with an authorization code. */
+    /** An issuer sends the browser back to the console with an authorization code, and a sign-in link has a code too. */
     @Override
     public Set<String> secretParameters() {
-        return Set.of("code");
+        return Set.of("code", SignInLinks.CODE_HEADER);
     }
 
     @Override
@@ -72,7 +72,7 @@ record ConsoleApi(HttpApi rest, List<Route> routes) implements HttpApi, BrowserA
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
         return switch (route == null ? "" : route.name()) {
-            case "Overview", "Members", "Views" -> Requirement.scoped(Permission.READ);
+            case "Overview", "Members", "Views", "SignInLink" -> Requirement.scoped(Permission.READ);
             case "History", "Stuck", "Owners", "PinCount", "Space" -> Requirement.unscoped(Permission.READ);
             default -> HttpApi.super.requirement(route, request);
         };

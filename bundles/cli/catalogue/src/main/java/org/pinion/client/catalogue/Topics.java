@@ -41,7 +41,7 @@ public final class Topics {
     }
 
     private static final List<Task> TASKS = List.of(
-            task("Sign-in", "login logout contexts whoami"),
+            task("Sign-in", "login logout contexts whoami console"),
             task("Cluster", "overview id peers invitations remote config plugins secrets follower-template version"),
             task("Content", "add ls cat get share pin status versions trash import denylist"),
             task("Bucket", "s3 buckets access-keys"),

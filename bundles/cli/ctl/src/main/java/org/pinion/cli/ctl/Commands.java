@@ -33,7 +33,7 @@ final class Commands {
     private static final String LIST = "commands";
 
     /** The first words of the commands that only this program has. */
-    private static final List<String> OWN = List.of("login", "logout", "contexts", Completion.NAME, LIST);
+    private static final List<String> OWN = List.of("login", "logout", "console", "contexts", Completion.NAME, LIST);
 
     private final @Nullable Path distribution;
 
@@ -83,7 +83,7 @@ final class Commands {
 
     /** Whether a run sends requests to the peer that the global options choose. The others work with a broken context file. */
     static boolean needsPeer(Command<?> command, Options parsed) {
-        return !OWN.contains(command.group()) || parsed.flag("contributed");
+        return !OWN.contains(command.group()) || command.group().equals("console") || parsed.flag("contributed");
     }
 
     private Command<ClientRun> list() {

@@ -13,11 +13,15 @@
  */
 package org.pinion.cli.ctl;
 
+import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pinion.cli.ctl.Contexts.Context;
+import org.pinion.client.ApiException;
+import org.pinion.client.TerminalText;
 import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
@@ -26,7 +30,7 @@ import org.pinion.client.catalogue.Source;
 import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.client.command.Option;
 
-/** {@code login}, {@code logout} and {@code contexts}. */
+/** {@code login}, {@code logout}, {@code console} and {@code contexts}. */
 final class ContextCommands {
 
     private static final String ABOUT_LOGIN = """
@@ -41,6 +45,8 @@ final class ContextCommands {
             stored beside the contexts, for browsers and S3 clients. With --context and the URL of another member of such a \
             cluster, login moves that context there and keeps its token.
             """;
+
+    private static final int MAX_LINK_BYTES = 4096;
 
     private ContextCommands() {}
 
@@ -84,6 +90,15 @@ final class ContextCommands {
                         List.of(),
                         call -> logout((HttpCall) call)),
                 new Command<>(
+                        "console",
+                        List.of(),
+                        "Prints a link that signs a browser in to the console",
+                        "The link works once, within five minutes. The browser then has your rights at this peer for 12 hours, or"
+                                + " until your token is revoked. The link to a cluster that needs no credentials is the console's address.",
+                        List.of(Example.of("{}", "prints the link")),
+                        List.of(),
+                        call -> printConsoleLink((HttpCall) call)),
+                new Command<>(
                         "contexts ls",
                         List.of(),
                         "Lists the stored contexts",
@@ -111,6 +126,26 @@ final class ContextCommands {
 
     private static ContextFile file(HttpCall call) {
         return new ContextFile(call.surroundings().environment());
+    }
+
+    private static void printConsoleLink(HttpCall call) throws IOException {
+        String doing = "creating the link";
+        URI api = call.apiUrl()
+                .orElseThrow(() -> call.wrong(doing, "a browser needs one TCP address; name it with --host"));
+        try (JsonRows rows =
+                new JsonRows(call.client().request("POST", "/ui/api/sign-in-link"), false, MAX_LINK_BYTES, () -> {})) {
+            String link = api + (rows.next() ? JsonRows.text(rows.row(), "path") : "/ui");
+            if (call.encoding().isJson()) {
+                printJson(call, Map.of("url", link));
+            } else {
+                call.print(TerminalText.safe(link) + "\n");
+            }
+        } catch (ApiException e) {
+            if (e.code() != 404) {
+                throw e;
+            }
+            throw call.failed(doing, "this peer serves no console; \"config set api.webui '{}'\" switches it on");
+        }
     }
 
     private static void logout(HttpCall call) {

@@ -123,6 +123,15 @@ class ContextsTest {
     }
 
     @Test
+    void theLinkToTheConsoleHasTheAddressOfTheContext() {
+        login(bench, "/cluster", "ada");
+        bench.answer("POST /cluster/ui/api/sign-in-link", "{\"path\":\"/ui#sign-in=code\"}");
+
+        assertThat(sent(bench, "console")).contains("Bearer secret-ada");
+        assertThat(bench.out).isEqualTo(url(bench) + "/cluster/ui#sign-in=code\n");
+    }
+
+    @Test
     void eachUserHasAContextAndNoneBecomesCurrentByItself() {
         login(bench, "", "ada");
         login(bench, "", "bob");

@@ -20,6 +20,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,12 +34,14 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Authenticator;
+import org.pinion.spi.access.BrowserSignIn;
 
 /** What all APIs of a peer share: the authenticators, the limit of failed logins and the audit log. Thread-safe. */
 public final class AccessControl implements ApiAuthentication {
     private final InstantSource clock;
     private final LoginRateLimiter logins;
     private final UsedAuthenticators used;
+    private final BrowserSessions browsers;
     private final Executor background;
     private final Supplier<@Nullable AuditLog> audit;
     private volatile List<Authenticator> authenticators = List.of();
@@ -64,6 +67,8 @@ public final class AccessControl implements ApiAuthentication {
         this.clock = clock;
         this.logins = new LoginRateLimiter(nanoTime);
         this.used = new UsedAuthenticators(file);
+        this.browsers =
+                new BrowserSessions(clock, () -> Objects.requireNonNullElseGet(operatorToken, this::internalToken));
         this.background = background;
         this.audit = audit;
     }
@@ -206,6 +211,16 @@ public final class AccessControl implements ApiAuthentication {
     /** The audit log; null while there is none. */
     public @Nullable AuditLog audit() {
         return audit.get();
+    }
+
+    /** The source of sign-in links. */
+    public BrowserSignIn browserSignIn() {
+        return browsers;
+    }
+
+    /** The credential that a header {@code Authorization} stands for. */
+    Credential credential(String authorization) {
+        return browsers.resolve(authorization);
     }
 
     InstantSource clock() {

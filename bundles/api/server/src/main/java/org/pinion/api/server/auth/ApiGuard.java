@@ -76,8 +76,10 @@ public final class ApiGuard {
         return own != null;
     }
 
-    private boolean isRequired() {
-        return operators.isRequired()
+    /** Whether the API needs credentials. */
+    public boolean isRequired() {
+        return own != null
+                || operators.isRequired()
                 || switch (settings.authentication()) {
                     case AUTO -> access.isRequired();
                     case REQUIRED -> true;
@@ -93,7 +95,8 @@ public final class ApiGuard {
         if (!isRequired() || (authorization == null && !needsCaller)) {
             return false;
         }
-        String token = Credential.of(authorization == null ? "" : authorization).token();
+        String token =
+                access.credential(authorization == null ? "" : authorization).token();
         for (Authenticator authenticator : access.authenticators()) {
             if (authenticator.mayBlock(token)) {
                 return true;
@@ -120,7 +123,7 @@ public final class ApiGuard {
         if (!isRequired()) {
             return OPEN;
         }
-        Credential credential = Credential.of(request);
+        Credential credential = credential(request);
         boolean optional = requirement.permission() == Permission.NONE;
         if (optional && credential.header().isEmpty()) {
             return ANONYMOUS;
@@ -140,7 +143,11 @@ public final class ApiGuard {
         if (own != null) {
             return own.recheck(request, caller);
         }
-        return isRequired() ? authenticate(Credential.of(request), request, true) : OPEN;
+        return isRequired() ? authenticate(credential(request), request, true) : OPEN;
+    }
+
+    private Credential credential(Exchange.Request request) {
+        return access.credential(request.header("authorization").orElse(""));
     }
 
     /** The client's address for the rate limit and the audit log. */

@@ -26,6 +26,7 @@ import org.pinion.spi.http.HttpSettings;
 /** The CORS rules of an API, with the behaviour of the reference's library. Immutable. */
 public final class CorsPolicy {
     private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
+    private static final String NO_ORIGIN = "none";
     private static final List<String> DEFAULT_HEADERS = List.of("accept", "content-type", "x-requested-with");
     private static final List<String> DEFAULT_METHODS = List.of("GET", "POST", "HEAD");
 
@@ -60,6 +61,18 @@ public final class CorsPolicy {
                         .map(name -> name.toUpperCase(Locale.ROOT))
                         .toList();
         this.exposed = String.join(", ", rules.exposedHeaders());
+    }
+
+    /** The rules for requests without credentials. The wildcard is what the reference's {@code init} writes, so it allows no page. */
+    public CorsPolicy withoutWildcard() {
+        if (!anyOrigin) {
+            return this;
+        }
+        List<String> named = new ArrayList<>(rules.allowedOrigins());
+        named.removeIf("*"::equals);
+        named.add(NO_ORIGIN);
+        return new CorsPolicy(new HttpSettings.Cors(
+                named, methods, rules.allowedHeaders(), rules.exposedHeaders(), credentials, rules.maxAge()));
     }
 
     /** Whether a request is a CORS preflight. */
@@ -125,6 +138,24 @@ public final class CorsPolicy {
                 ? null
                 : "pages of " + origin + " may not send " + request.method()
                         + " here; check cors_allowed_origins, cors_allowed_methods and cors_allowed_headers";
+    }
+
+    /**
+     * Guards what an API serves without credentials, because a page could also load it as a script or an image, which needs no CORS
+     * headers. A link or the address bar shows it only to the user.
+     *
+     * @return why a request of a foreign page is refused; null if it is allowed
+     */
+    public @Nullable String readingRefusal(Exchange.Request request) {
+        String site = request.header("sec-fetch-site").orElse("");
+        boolean isForPage = request.header("origin").isPresent()
+                || ((site.equals("cross-site") || site.equals("same-site"))
+                        && !request.header("sec-fetch-mode").orElse("").equals("navigate"));
+        String origin = isForPage ? CrossSiteGuard.foreignOrigin(request).orElse(null) : null;
+        return origin == null || allowsOrigin(origin)
+                ? null
+                : "this API requires no authentication, so it refuses pages of " + origin
+                        + "; name that origin in cors_allowed_origins in the API's section";
     }
 
     private boolean allowsOrigin(String origin) {

@@ -15,7 +15,6 @@ package org.pinion.api.server.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import org.pinion.spi.http.Exchange;
 
 /**
  * The header {@code Authorization} of a request.
@@ -27,10 +26,6 @@ import org.pinion.spi.http.Exchange;
 record Credential(String header, String token, boolean basic) {
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
-
-    static Credential of(Exchange.Request request) {
-        return of(request.header("authorization").orElse(""));
-    }
 
     static Credential of(String header) {
         if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {

@@ -109,9 +109,10 @@ public final class ApiHandler {
     }
 
     /** The objects derived from an API's settings, rebuilt when the settings change. */
-    private record Live(HttpSettings settings, CorsPolicy cors) {
+    private record Live(HttpSettings settings, CorsPolicy cors, CorsPolicy anonymousCors) {
         static Live of(HttpSettings settings) {
-            return new Live(settings, new CorsPolicy(settings.cors()));
+            CorsPolicy cors = new CorsPolicy(settings.cors());
+            return new Live(settings, cors, cors.withoutWildcard());
         }
     }
 
@@ -123,6 +124,10 @@ public final class ApiHandler {
             live = last;
         }
         return last;
+    }
+
+    private CorsPolicy cors(boolean withCredentials) {
+        return withCredentials || api.isPublicToPages() ? live().cors : live().anonymousCors;
     }
 
     public HttpApi api() {
@@ -217,19 +222,19 @@ public final class ApiHandler {
         if (match.route() != null) {
             request.setAttribute(RequestLogger.ROUTE, match.route().name());
         }
-        String foreign = otherwise == null ? live().cors.crossSiteRefusal(info) : null;
-        Callback end = admission.admit(request, match, exchange, foreign, timed);
+        CorsPolicy cors = cors(admission.needsCredentials());
+        Callback end = admission.admit(request, match, exchange, cors, timed);
         if (end == null) {
             return;
         }
         if (otherwise != null) {
             route(request, response, match, exchange, end);
         } else if (CorsPolicy.isPreflight(info)) {
-            live().cors.preflight(info, exchange::header);
+            cors.preflight(info, exchange::header);
             exchange.status(204);
             exchange.finish(end);
         } else {
-            live().cors.actual(info, exchange::baseHeader);
+            cors(exchange.caller().isAuthenticated()).actual(info, exchange::baseHeader);
             route(request, response, match, exchange, end);
         }
     }

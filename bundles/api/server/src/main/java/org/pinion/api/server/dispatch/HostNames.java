@@ -19,6 +19,9 @@ import java.util.Locale;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.http.CrossSiteGuard;
+import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.HttpApi;
 
 /**
  * Refuses DNS rebinding: a site makes its own name resolve to the peer, so that its pages have the API's origin. Only the header
@@ -29,7 +32,7 @@ final class HostNames {
 
     /** Whether the host is an IP address, a name that no public DNS server resolves because it has no dot, or an allowed name. */
     static boolean isAllowed(String host, List<String> allowed) {
-        if (allowed.contains("*") || host.startsWith("[") || isNumeric(host)) {
+        if (host.startsWith("[") || isNumeric(host)) {
             return true;
         }
         String name = (host.endsWith(".") ? host.substring(0, host.length() - 1) : host).toLowerCase(Locale.ROOT);
@@ -50,17 +53,27 @@ final class HostNames {
         return true;
     }
 
+    /** A page that names another origin is not rebound, and is left to the check of origins. */
+    private static boolean mayBeOwnPage(Exchange.Request request) {
+        return CrossSiteGuard.isFromBrowser(request)
+                && (request.header("origin").orElse("null").equals("null")
+                        || CrossSiteGuard.foreignOrigin(request).isEmpty());
+    }
+
     /** Why a request to an API without authentication is refused; null if it is not. A certificate vouches for the name too. */
-    static @Nullable String refusal(Request request, List<String> allowed) {
+    static @Nullable String refusal(Request request, Exchange.Request info, HttpApi api) {
+        List<String> allowed = api.access().allowedHosts();
         String host = request.getHttpURI().getHost();
         ConnectionMetaData connection = request.getConnectionMetaData();
         if (host == null
                 || isAllowed(host, allowed)
+                || (api.isPublicToPages() && allowed.contains("*"))
+                || !mayBeOwnPage(info)
                 || connection.isSecure()
                 || !(connection.getRemoteSocketAddress() instanceof InetSocketAddress)) {
             return null;
         }
-        return "this API requires no authentication, so it refuses the host name " + host
+        return "this API requires no authentication, so it refuses browsers under the host name " + host
                 + " to prevent DNS rebinding; add the name to"
                 + " allowed_hosts in the API's section (api.restapi.allowed_hosts for the REST API and the console), or switch authentication on";
     }

@@ -23,6 +23,7 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.auth.AccessControl;
 import org.pinion.api.server.auth.ApiGuard;
+import org.pinion.api.server.auth.CorsPolicy;
 import org.pinion.api.server.auth.Decision;
 import org.pinion.api.server.auth.Decision.Source;
 import org.pinion.api.server.exchange.JettyExchange;
@@ -77,6 +78,10 @@ final class RequestAdmission {
         return guard().client(request);
     }
 
+    boolean needsCredentials() {
+        return guard().isRequired();
+    }
+
     /** Whether {@link #admit} may block. */
     boolean mayBlock(Request request, Route route) {
         return guard().mayBlock(
@@ -86,12 +91,11 @@ final class RequestAdmission {
     /**
      * Admits a request, or sends its refusal.
      *
-     * @param crossSite why the request is refused as one of a foreign web page; null if it is not
+     * @param cors the pages that are allowed; an API with a fallback checks origins itself
      * @return the callback that ends the admitted request; null if it was refused
      */
     @Nullable
-    Callback admit(
-            Request request, RouteTable.Match match, JettyExchange exchange, @Nullable String crossSite, Callback end) {
+    Callback admit(Request request, RouteTable.Match match, JettyExchange exchange, CorsPolicy cors, Callback end) {
         ApiGuard guard = guard();
         if (guard.hasOwnAuthenticator()) {
             exchange.present(match.variables(), exchange.request().headers());
@@ -101,12 +105,13 @@ final class RequestAdmission {
             exchange.keepCachingOfSuccess();
         }
         Exchange.Request info = exchange.request();
+        String crossSite = hasFallback ? null : cors.crossSiteRefusal(info);
         if (crossSite != null) {
             runner.refuse(exchange, 403, crossSite, audited(guard, match, exchange, true, end));
             return null;
         }
         Requirement requirement = requirement(match, info);
-        Decision decision = checkHost(guard.decide(info, requirement), request, requirement);
+        Decision decision = checkPage(guard.decide(info, requirement), request, info, cors, requirement);
         Caller caller = decision.caller();
         Source source = decision.source();
         exchange.caller(caller, source == Source.PASSWORD ? lifetime -> guard.token(caller.user(), lifetime) : null);
@@ -170,11 +175,16 @@ final class RequestAdmission {
         return Callback.from(() -> watch.remove(exchange), last);
     }
 
-    /** Under a foreign name nobody is the operator, but probes and the console's pages are still served. */
-    private Decision checkHost(Decision decision, Request request, Requirement requirement) {
-        String refusal = decision.source() == Source.OPEN_API
-                ? HostNames.refusal(request, api.access().allowedHosts())
-                : null;
+    /** A foreign page is never the operator, but probes and the console's pages are still served. */
+    private Decision checkPage(
+            Decision decision, Request request, Exchange.Request info, CorsPolicy cors, Requirement requirement) {
+        if (decision.source() != Source.OPEN_API) {
+            return decision;
+        }
+        String refusal = HostNames.refusal(request, info, api);
+        if (refusal == null && !hasFallback && !api.isPublicToPages()) {
+            refusal = cors.readingRefusal(info);
+        }
         if (refusal == null) {
             return decision;
         }

@@ -22,7 +22,7 @@ import {identify, me} from './identity.js';
 import {begin, watch} from './live.js';
 import {markCurrent, navigation, showViews} from './navigation.js';
 import {authorization, whenChangedElsewhere} from './session.js';
-import {askForCredentials, returnFromIssuer} from './sign-in.js';
+import {askForCredentials, followSignInLink, returnFromIssuer} from './sign-in.js';
 import {absentView, drawView, isDeclared, offeredViews, preloadViews, refreshViews} from './views.js';
 
 const THEME = 'pinion.theme';
@@ -188,6 +188,7 @@ async function peer() {
 
 async function start() {
   await returnFromIssuer();
+  await followSignInLink();
   addEventListener('hashchange', go);
   addEventListener('pagehide', () => open.abort());
   addEventListener('pageshow', (event) => {

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 
-/* Signing in with a password, with a token, or with an OpenID Connect issuer. */
+/* Signing in with a password, with a token, with a link, or with an OpenID Connect issuer. */
 
 import {callOpenly, enter, enterWithIssuer, enterWithToken, signInMethod, user} from './api.js';
 import {button, h, show} from './dom.js';
@@ -23,7 +23,9 @@ import {sentence} from './text.js';
 const PENDING = 'pinion.sign-in';
 const REDIRECT_URI = location.origin + location.pathname;
 
-/** Why the sign-in with the issuer has failed, for the next dialog. */
+const LINK = '#sign-in=';
+
+/** Why the sign-in with the issuer or a link has failed, for the next dialog. */
 let issuerFailure = '';
 
 /**
@@ -56,6 +58,23 @@ export async function returnFromIssuer() {
     await enterWithIssuer({name: pending.name, code: response.get('code'), code_verifier: pending.code_verifier, redirect_uri: REDIRECT_URI}).catch((error) => {
       issuerFailure = sentence(error.message);
     });
+  }
+}
+
+/** Signs in if the page was opened by the link of "ipfs-cluster-ctl console", and takes the link's code out of the address. */
+export async function followSignInLink() {
+  // A link that is pasted into an open console changes only the fragment.
+  addEventListener('hashchange', () => location.hash.startsWith(LINK) && location.reload());
+  if (!location.hash.startsWith(LINK)) {
+    return;
+  }
+  const code = location.hash.slice(LINK.length);
+  history.replaceState(null, '', REDIRECT_URI);
+  try {
+    const {token, expires_in: seconds} = await callOpenly('ui/api/sign-in', {}, {'X-Pinion-Sign-In': code});
+    await enterWithToken(token, {expiresAt: Date.now() + seconds * 1000});
+  } catch (error) {
+    issuerFailure = sentence(error.message);
   }
 }
 
@@ -121,7 +140,8 @@ export async function askForCredentials(hasEnded) {
   const form = h('form', null,
       h('img', {src: new URL('icon.svg', import.meta.url), alt: '', width: 44, height: 44}),
       h('h1', null, hasEnded ? 'Your session has ended' : 'Sign in to this cluster'),
-      issuerButtons, ways.length > 0 && fields, wrong, ways.length > 0 && submit, ways.length > 1 && other);
+      issuerButtons, ways.length > 0 && fields, wrong, ways.length > 0 && submit, ways.length > 1 && other,
+      !mayBeProxys && h('p', {class: 'quiet'}, 'Or open the link that ', h('code', null, 'ipfs-cluster-ctl console'), ' prints.'));
   const box = h('dialog', {class: 'signin', 'aria-label': 'Sign in', oncancel: (event) => event.preventDefault()}, form);
   // A second Escape closes a dialog in any case, and all requests wait for this one.
   box.addEventListener('close', () => box.isConnected && box.showModal());
