@@ -60,7 +60,8 @@ export function removeUser(user) {
       (error) => show(kept, h('p', {class: 'wrong break'}, `What this user keeps could not be listed: ${error.message}`)));
   return formDialog(`Remove ${user}?`, 'Remove', [
     kept,
-    h('p', null, 'All tokens of this user are revoked. Unless you hand their content over, it stays under their name, and their share links end.'),
+    h('p', null, 'All tokens of this user are revoked, and so is all that the user has created: tokens of others, access keys, invitations and webhooks. ',
+        'Unless you hand their content over, it stays under their name, and their share links end.'),
     field('Hand it over to this user (optional)', 'hand-over'),
   ], async (query, box) => {
     await post(path, {method: 'DELETE', query: filled(query)});
@@ -76,14 +77,15 @@ export function removeUser(user) {
 export function createToken(user) {
   const isOpenApi = !me.credential;
   const isDerived = !hasRole('admin');
+  const endsWithMine = Boolean(me.attributes?.['token-id']);
   const question = h('div', {class: 'options', hidden: true});
   return formDialog(`New token for ${user}`, 'Create the token', [
     isOpenApi && h('p', {class: 'note'}, 'The first token switches authentication on for all peers, and you will have to sign in. ',
         'Give it the role admin, or only the local shell of a peer can administer the cluster afterwards.'),
-    isDerived && h('p', {class: 'quiet'}, `It ends when your ${me.credential} expires or is revoked.`),
+    endsWithMine && h('p', {class: 'quiet'}, `It ends when your ${me.credential} expires or is revoked.`),
     field('Name', 'name', {required: true, placeholder: isDerived ? 'ci' : 'laptop'}),
     choice('Role', 'role', ROLES.filter(([role]) => hasRole(role)), isOpenApi ? 'admin' : isDerived ? 'add' : 'own'),
-    choice('Expires', 'expire-in', [['', isDerived ? `With your ${me.credential}` : 'Never'], ...LIFETIMES], ''),
+    choice('Expires', 'expire-in', [['', endsWithMine ? `With your ${me.credential}` : 'Never'], ...LIFETIMES], ''),
     may('publish') && field('The one site that it may publish (optional)', 'publish', {placeholder: 'blog'}),
     me.sees_all_pins && h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'all-pins', value: 'true'}), 'May read the pins of all users'),
     question,

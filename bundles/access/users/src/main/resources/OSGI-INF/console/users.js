@@ -25,7 +25,7 @@ import {ago, bytes, count, moment} from '../text.js';
 import {addUser, createToken, removeUser, setQuota} from './user-dialogs.js';
 
 /** @typedef {{id: string, name: string, user: string, role: string, all_pins: boolean, publish?: string, state: string, expires?: string, last_used?: string, parent?: string}} Token */
-/** @typedef {{user: string, bytes: number, max_bytes: number, pins: number, max_pins: number, unfinished: number, max_unfinished: number}} Quota */
+/** @typedef {{user: string, trash_bytes?: number, bytes: number, max_bytes: number, pins: number, max_pins: number, unfinished: number, max_unfinished: number}} Quota */
 
 const REFRESH_SECONDS = 30;
 const MAX_ROWS = 100;
@@ -45,7 +45,9 @@ function usageColumns(quotaOf) {
       return used === undefined ? '–' : format(used);
     }
     const percent = allowed === 0 ? 100 : 100 * used / allowed;
-    return [`${format(used)} of ${format(allowed)}`, meter(percent, title, percent >= 100 ? 'bad' : percent >= 80 ? 'warn' : undefined)];
+    const trash = key === 'bytes' ? quotaOf(row)?.trash_bytes : 0;
+    return [`${format(used)} of ${format(allowed)}`, meter(percent, title, percent >= 100 ? 'bad' : percent >= 80 ? 'warn' : undefined),
+      Boolean(trash) && h('span', {class: trash >= allowed ? 'wrong' : 'quiet'}, `${format(trash)} in the trash`)];
   }]));
 }
 
@@ -67,7 +69,8 @@ function tokenTable(tokens, action) {
     Actions: (token) => (hasRole('own') || isInUse(token)) && action('Revoke', {
       method: 'DELETE', path: `tokens/${token.id}`, query: {user: token.user}, subject: `the token ${token.name}`,
       warning: `${isInUse(token) ? 'You are signed in with this token. ' : ''}Programs that use it lose their access at once. ` +
-          `${derivedFrom(token) && `The tokens that it has created end too: ${derivedFrom(token)}. `}This cannot be undone.`,
+          `All that it has created ends too: access keys, links, invitations, webhooks and tokens${derivedFrom(token) && `, such as ${derivedFrom(token)}`}. ` +
+          'This cannot be undone.',
     }),
   }, 'There are no tokens.');
 }

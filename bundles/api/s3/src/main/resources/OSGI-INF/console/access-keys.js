@@ -88,8 +88,8 @@ function createKey() {
   const roles = ROLES.filter(([role]) => hasRole(role));
   const usual = hasRole('own') ? 'own' : me.role;
   return formDialog('New access key', 'Create the key', [
-    hasRole('admin') ? field('User whose buckets it opens', 'user', {placeholder: me.kind === 'user' ? me.user : 'The operator'})
-      : h('p', {class: 'quiet'}, `It ends when your ${me.credential} expires or is revoked.`),
+    hasRole('admin') && field('User whose buckets it opens', 'user', {placeholder: me.kind === 'user' ? me.user : 'The operator'}),
+    Boolean(me.attributes?.['token-id']) && h('p', {class: 'quiet'}, `It ends when your ${me.credential} expires or is revoked.`),
     h('label', null, 'Role', h('select', {name: 'role'}, roles.map(([value, text]) => h('option', {value, selected: value === usual}, text)))),
     h('div', {class: 'pair'}, field('Only this bucket (optional)', 'bucket', {list: names.id}), field('Only this folder (optional)', 'prefix', {placeholder: 'laptop/'})),
     names,

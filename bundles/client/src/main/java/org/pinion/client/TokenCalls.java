@@ -113,6 +113,11 @@ public final class TokenCalls {
             return new RevokeOptions(query.with("user", user));
         }
 
+        /** Whether what the token has created stays valid. That is not for a token that may have leaked. */
+        public RevokeOptions withKeepCreated(boolean keepCreated) {
+            return new RevokeOptions(query.with("keep-created", keepCreated));
+        }
+
         /** Whether to revoke the token even if no administrator's token is left. */
         public RevokeOptions withForce(boolean force) {
             return new RevokeOptions(query.with("force", force));

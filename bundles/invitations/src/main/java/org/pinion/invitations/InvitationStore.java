@@ -41,12 +41,14 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.toolkit.credential.Creator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The unexpired invitations of this peer, in a file that only its owner can read. A change is visible only once it is durable.
- * Each line is {@code ID KEY EXPIRES USED_BY STATE SECRETS}, with a dash for nobody and for no secret. Lines of 0.1.0 end after
+ * Each line is {@code ID KEY EXPIRES USED_BY STATE SECRETS CREATOR}, with a dash for nobody and for no secret, and without the creator for the
+ * operator. Lines of 0.1.0 end after
  * {@code USED_BY}. Thread-safe; changes block on the disk.
  */
 final class InvitationStore {
@@ -79,8 +81,9 @@ final class InvitationStore {
             Instant expires,
             @Nullable PeerId usedBy,
             boolean joined,
-            Set<String> secrets) {
-        private String line() {
+            Set<String> secrets,
+ Creator creator) {
+ private String line() {
             return String.join(
                             " ",
                             id,
@@ -89,13 +92,13 @@ final class InvitationStore {
                             usedBy == null ? NONE : usedBy.toString(),
                             joined ? JOINED : NONE,
                             secrets.isEmpty() ? NONE : String.join(",", secrets))
-                    + "\n";
-        }
+                    + (creator.isOperator() ? "" : " " + creator.encode()) + "\n";
+ }
 
         /** Nothing is known of the peer that used an invitation of 0.1.0, so it gets no retry. */
         private static Entry parse(String line, Set<String> current) {
             String[] fields = line.split(" ", -1);
-            if (fields.length != 4 && fields.length != 6) {
+            if (fields.length != 4 && fields.length != 6 && fields.length != 7) {
                 throw new IllegalArgumentException("wrong number of fields");
             }
             PeerId usedBy = fields[3].equals(NONE) ? null : PeerId.parse(fields[3]);
@@ -106,8 +109,8 @@ final class InvitationStore {
                     NetworkSecret.ofHex(fields[1]),
                     Instant.parse(fields[2]),
                     usedBy,
-                    old ? usedBy != null : !fields[4].equals(NONE),
-                    secrets);
+                    old ? usedBy != null : !fields[4].equals(NONE), secrets,
+ fields.length == 7 ? Creator.decode(fields[6]) : Creator.OPERATOR);
         }
     }
 
@@ -163,7 +166,7 @@ final class InvitationStore {
         return unexpired().stream().filter(entry -> entry.id().equals(id)).findFirst();
     }
 
-    synchronized Entry create(Duration lifetime) {
+    synchronized Entry create(Duration lifetime, Creator creator) {
         List<Entry> next = new ArrayList<>(unexpired());
         List<Entry> used = next.stream().filter(entry -> !isOpen(entry)).toList();
         if (next.size() - used.size() >= MAX_OPEN) {
@@ -179,7 +182,7 @@ final class InvitationStore {
         } while (find(id).isPresent());
         Instant expires = clock.instant().plus(lifetime).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
         Entry entry =
-                new Entry(id, NetworkSecret.of(random(NetworkSecret.BYTES)), expires, null, false, secretDigests());
+                new Entry(id, NetworkSecret.of(random(NetworkSecret.BYTES)), creator.limit(expires), null, false, secretDigests(), creator);
         next.add(entry);
         save(next);
         return entry;
@@ -196,7 +199,7 @@ final class InvitationStore {
         Optional<Entry> before = find(id);
         before.filter(this::isOpen)
                 .ifPresent(
-                        open -> replace(open, new Entry(id, open.key(), open.expires(), peer, false, open.secrets())));
+                        open -> replace(open, new Entry(id, open.key(), open.expires(), peer, false, open.secrets(), open.creator())));
         return before;
     }
 
@@ -205,7 +208,7 @@ final class InvitationStore {
         for (Entry entry : unexpired()) {
             PeerId peer = entry.usedBy();
             if (peer != null && !entry.joined() && hasJoined.test(peer)) {
-                replace(entry, new Entry(entry.id(), entry.key(), entry.expires(), peer, true, entry.secrets()));
+                replace(entry, new Entry(entry.id(), entry.key(), entry.expires(), peer, true, entry.secrets(), entry.creator()));
             }
         }
     }

@@ -14,6 +14,7 @@
 package org.pinion.invitations;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -47,6 +48,9 @@ import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.CreatedCredentials;
+import org.pinion.toolkit.credential.Creator;
+import org.pinion.toolkit.credential.Creators;
 
 /** Declares and serves the endpoints and commands for invitations. All of them are for administrators. */
 @Component(name = "org.pinion.invitations", service = EndpointProvider.class, immediate = true)
@@ -61,6 +65,8 @@ public final class Invitations implements EndpointProvider {
     private final EventLog events;
     private final InvitationStore store;
     private final Admission admission;
+    private final Creators creators;
+    private final InstantSource clock;
     private final JoinServer server;
 
     /** Accepts the invitations of earlier runs again. */
@@ -76,7 +82,14 @@ public final class Invitations implements EndpointProvider {
         host = parts.of(Host.class, "(pinion.host=cluster)");
         store = new InvitationStore(folder.own().resolve("invitations"), executors.clock(), secrets);
         admission = new Admission(parts, host);
+        creators = new Creators(parts);
+        clock = executors.clock();
         server = new JoinServer(store, admission, host, events::publish, parts, executors);
+        parts.provide(
+                CreatedCredentials.class,
+                revocation -> open().filter(entry -> entry.creator().revocations().contains(revocation))
+                        .map(entry -> "invitation " + entry.id())
+                        .toList());
     }
 
     @Override
@@ -118,7 +131,7 @@ public final class Invitations implements EndpointProvider {
                                                 + "first peer that uses the invitation receives the cluster secret, so keep it "
                                                 + "private.")
                                 .shownAs("{invitation}"))
-                        .jsonOf((self, call) -> self.create(call.text(EXPIRE_IN), call.text("address"))),
+                        .jsonOf((self, call) -> self.create(call.text(EXPIRE_IN), call.text("address"), self.creators.of(call.exchange().caller()))),
                 Endpoint.get("InvitationList", "/invitations", "Lists the open invitations of this peer")
                         .tag(TAG)
                         .response(Documents.lines(OpenInvitation.class))
@@ -170,7 +183,7 @@ public final class Invitations implements EndpointProvider {
                         .jsonOf((self, call) -> self.distrust(call.text("peer"))));
     }
 
-    NewInvitation create(String expireIn, String outer) {
+    NewInvitation create(String expireIn, String outer, Creator creator) {
         Duration lifetime = GoDuration.parse(expireIn);
         if (lifetime.compareTo(MIN_LIFETIME) < 0 || lifetime.compareTo(MAX_LIFETIME) > 0) {
             throw new IllegalArgumentException(EXPIRE_IN + " is " + expireIn + "; it must be between 1s and 720h");
@@ -187,7 +200,7 @@ public final class Invitations implements EndpointProvider {
             addresses =
                     OuterAddresses.parse(outer, addresses.get(0).value("tcp").orElse("9096"));
         }
-        Entry entry = store.create(lifetime);
+        Entry entry = store.create(lifetime, creator);
         server.updateKeys();
         publish("invitation.created", "invitation " + entry.id() + " was created and expires at " + entry.expires());
         return new NewInvitation(
@@ -206,15 +219,20 @@ public final class Invitations implements EndpointProvider {
         return String.join(
                 "\n",
                 "Invitation " + entry.id() + " admits one peer until " + entry.expires()
-                        + ". Keep it private: that peer gets full access.",
+                        + ". Keep it private: that peer gets full access."
+ + (entry.creator().isOperator() ? "" : " " + entry.creator().hint("The invitation also")),
                 reach,
                 "On the new machine, run:",
                 "  ipfs-cluster-service init --join INVITATION",
                 "  ipfs-cluster-service daemon");
     }
 
+    private Stream<Entry> open() {
+        return store.open().stream().filter(entry -> !creators.hasEnded(entry.creator(), clock.instant()));
+    }
+
     List<OpenInvitation> list() {
-        return store.open().stream()
+        return open()
                 .map(entry -> new OpenInvitation(entry.id(), entry.expires()))
                 .toList();
     }

@@ -39,9 +39,12 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.Creator;
+import org.pinion.toolkit.credential.Creators;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.table.Commits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +58,8 @@ final class JoinServer implements HostListener, AutoCloseable {
 
     private final InvitationStore store;
     private final Admission admission;
+    private final Creators creators;
+    private final Commits commits;
     private final Part<Host> host;
     private final Consumer<Event> events;
     private final InstantSource clock;
@@ -78,6 +83,8 @@ final class JoinServer implements HostListener, AutoCloseable {
             Executors executors) {
         this.store = store;
         this.admission = admission;
+        creators = new Creators(parts);
+        commits = new Commits(parts);
         this.host = host;
         this.events = events;
         clock = executors.clock();
@@ -153,6 +160,14 @@ final class JoinServer implements HostListener, AutoCloseable {
                     Status.REFUSED,
                     "the cluster has withdrawn its trust in this peer, and only \"ipfs-cluster-ctl peers trust " + peer
                             + "\" at a member gives it back");
+        }
+        Creator creator = store.find(id).map(Entry::creator).orElse(Creator.OPERATOR);
+        if (!creator.isOperator()) {
+            // The revocation may have been made at another peer. A lost majority must not prevent a replacement from joining.
+            commits.catchUpIfPossible();
+            if (creators.hasEnded(creator, clock.instant())) {
+                return new JoinResponse(Status.REFUSED, "the invitation has ended with the credential that created it");
+            }
         }
         Entry before = store.use(id, peer).orElse(null);
         if (before == null) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.config.Secrets;
+import org.pinion.toolkit.credential.Creator;
 
 class InvitationStoreTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -56,19 +57,19 @@ class InvitationStoreTest {
 
     @Test
     void neitherUsedNorExpiredInvitationsCountAgainstTheLimit() {
-        store.use(store.create(HOUR).id(), peer(1));
-        IntStream.range(0, InvitationStore.MAX_OPEN).forEach(number -> store.create(HOUR));
-        assertThatThrownBy(() -> store.create(HOUR)).hasMessageContaining("100 open invitations");
+        store.use(store.create(HOUR, Creator.OPERATOR).id(), peer(1));
+        IntStream.range(0, InvitationStore.MAX_OPEN).forEach(number -> store.create(HOUR, Creator.OPERATOR));
+        assertThatThrownBy(() -> store.create(HOUR, Creator.OPERATOR)).hasMessageContaining("100 open invitations");
 
         executors.advance(HOUR);
-        InvitationStore.Entry entry = store.create(HOUR);
+        InvitationStore.Entry entry = store.create(HOUR, Creator.OPERATOR);
         assertThat(store.open()).containsExactly(entry);
     }
 
     @Test
     void revokingRemovesOneInvitation() {
-        InvitationStore.Entry kept = store.create(HOUR);
-        InvitationStore.Entry revoked = store.create(HOUR);
+        InvitationStore.Entry kept = store.create(HOUR, Creator.OPERATOR);
+        InvitationStore.Entry revoked = store.create(HOUR, Creator.OPERATOR);
 
         assertThat(store.revoke(revoked.id())).contains(revoked);
         assertThat(store.revoke(revoked.id())).isEmpty();
@@ -77,7 +78,7 @@ class InvitationStoreTest {
 
     @Test
     void aPeerIsAwaitedFromTheUseOfItsInvitationUntilItHasJoined() {
-        store.use(store.create(HOUR).id(), peer(1));
+        store.use(store.create(HOUR, Creator.OPERATOR).id(), peer(1));
         assertThat(List.of(peer(1), peer(2))).filteredOn(store::awaits).containsExactly(peer(1));
 
         store.markJoined(peer(1)::equals);

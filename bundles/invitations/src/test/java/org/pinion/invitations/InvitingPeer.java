@@ -55,6 +55,7 @@ import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.credential.Creator;
 
 /** A peer with real files, a real host on loopback and the invitations component, but without a consensus engine. */
 final class InvitingPeer implements AutoCloseable {
@@ -139,7 +140,7 @@ final class InvitingPeer implements AutoCloseable {
     }
 
     String invite() {
-        return invitations.create("1h", "").invitation();
+        return invitations.create("1h", "", Creator.OPERATOR).invitation();
     }
 
     /** Connects as a member with the identity in a folder does, and returns when this peer has stored that. */

@@ -38,6 +38,7 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.Creator;
 
 /** Which keys the host accepts. {@link JoinTest} has the protocol. */
 class JoinServerTest {
@@ -72,8 +73,8 @@ class JoinServerTest {
     @Test
     void aKeyIsAcceptedUntilItExpiresAndMovesToANewHost() {
         List<Object> first = newHost();
-        store.create(HOUR);
-        Entry later = store.create(HOUR.multipliedBy(2));
+        store.create(HOUR, Creator.OPERATOR);
+        Entry later = store.create(HOUR.multipliedBy(2), Creator.OPERATOR);
         server.updateKeys();
         assertThat(first).hasSize(3);
         executors.advance(HOUR);
@@ -86,7 +87,7 @@ class JoinServerTest {
     @Test
     void anInvitationIsSpentOnceItsPeerConnectsAsAMember() {
         PeerId invited = TrackerFakes.peer(2);
-        store.use(store.create(HOUR).id(), invited);
+        store.use(store.create(HOUR, Creator.OPERATOR).id(), invited);
 
         server.peerIdentified(new PeerInfo(invited, Set.of(), List.of(), "", ""));
 

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -50,14 +51,17 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
 import org.pinion.json.model.invitations.NewInvitation;
+import org.pinion.json.model.invitations.OpenInvitation;
 import org.pinion.libp2p.host.NettyHostFactory;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.ApiAuthentication;
+import org.pinion.spi.access.Users;
 import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.ConfigFiles;
 import org.pinion.spi.config.ConfigFiles.InitOptions;
 import org.pinion.spi.config.InvitationRedeemer;
 import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.toolkit.credential.Creator;
 
 /** An invitation from its creation to the new peer's files, over real sockets. */
 class JoinTest {
@@ -497,11 +501,27 @@ class JoinTest {
     }
 
     @Test
+    void anInvitationEndsWithItsCreatorAlsoAfterARestart() throws IOException {
+        InvitingPeer inviter = inviter();
+        Instant expires = Instant.now().plusSeconds(600).truncatedTo(ChronoUnit.SECONDS);
+        NewInvitation ending = inviter.invitations.create("1h", "", new Creator("token a of b", List.of("token/1"), expires));
+        NewInvitation other = inviter.invitations.create("1h", "", new Creator("token c of b", List.of("token/2"), null));
+        assertThat(ending.expires()).isEqualTo(expires);
+        inviter.restart();
+
+        inviter.records.put(Users.REVOCATIONS_TABLE, "token/1", new byte[1]).toCompletableFuture().join();
+
+        assertRefused(ending.invitation(), "has ended with the credential that created it");
+        assertThat(inviter.invitations.list()).map(OpenInvitation::id).containsExactly(other.id());
+        join("new", other.invitation());
+    }
+
+    @Test
     @Tag("slow")
     void revokedAndExpiredInvitationsAndAStoppedInviterLeaveNoFiles() throws IOException {
         InvitingPeer inviter = inviter();
-        NewInvitation revoked = inviter.invitations.create("1h", "");
-        String expiring = inviter.invitations.create("1s", "").invitation();
+        NewInvitation revoked = inviter.invitations.create("1h", "", Creator.OPERATOR);
+        String expiring = inviter.invitations.create("1s", "", Creator.OPERATOR).invitation();
         inviter.invitations.revoke(revoked.id());
         assertRefused(revoked.invitation(), "it was revoked");
 
@@ -551,7 +571,7 @@ class JoinTest {
     void theLifetimeAndTheNumberOfInvitationsAreBounded() throws IOException {
         InvitingPeer inviter = inviter();
         for (String lifetime : List.of("0s", "-1h", "721h", "soon")) {
-            assertThatThrownBy(() -> inviter.invitations.create(lifetime, "")).hasMessageContaining(lifetime);
+            assertThatThrownBy(() -> inviter.invitations.create(lifetime, "", Creator.OPERATOR)).hasMessageContaining(lifetime);
         }
         IntStream.range(0, InvitationStore.MAX_OPEN).forEach(i -> inviter.invite());
 
@@ -577,7 +597,7 @@ class JoinTest {
         InvitingPeer inviter = inviter();
         String port = inviter.host.addresses().get(0).value("tcp").orElseThrow();
 
-        join("new", inviter.invitations.create("1h", "localhost").invitation());
+        join("new", inviter.invitations.create("1h", "localhost", Creator.OPERATOR).invitation());
 
         assertThat(values("new", "cluster").texts("peer_addresses"))
                 .containsExactly("/dns/localhost/tcp/" + port + "/p2p/" + inviter.host.id());

@@ -38,6 +38,7 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.credential.Creator;
 import org.pinion.toolkit.query.Query;
 import org.pinion.webhooks.WebhookProtocol.PeerQueues;
 import org.pinion.webhooks.WebhookProtocol.QueueCounts;
@@ -92,7 +93,7 @@ final class WebhookEndpoints {
                                 .alias("webhooks add")
                                 .example("{} ci https://ci.example.org/hooks/ipfs", "sends all events to that URL")
                                 .shownAs("{secret}"))
-                        .jsonOf((self, call) -> self.add(call.text("name"), call.text("url"), call.texts("event"))),
+                        .jsonOf((self, call) -> self.add(call.text("name"), call.text("url"), call.texts("event"), self.services.creators().of(call.exchange().caller()))),
                 Endpoint.get("WebhookList", "/webhooks", "Lists the webhooks with their queues")
                         .tag(TAG)
                         .response(Documents.lines(Webhook.class))
@@ -180,9 +181,9 @@ final class WebhookEndpoints {
                 .jsonOf((self, call) -> self.deliveries(call.text("name"), call.flag("failed"), call.integer("limit")));
     }
 
-    synchronized NewWebhook add(String name, String url, List<String> events) {
-        WebhookTarget target = WebhookTarget.create(name, url, events, services.nowMillis());
-        if (services.targets().contains(name)) {
+    synchronized NewWebhook add(String name, String url, List<String> events, Creator creator) {
+        WebhookTarget target = WebhookTarget.create(name, url, events, services.nowMillis(), creator);
+ if (services.targets().contains(name)) {
             throw new HttpStatusException(409, "the " + target + " exists; choose another name, or remove it first");
         }
         if (services.rows().size() >= Webhooks.MAX_TARGETS) {
@@ -203,8 +204,8 @@ final class WebhookEndpoints {
                 target.events(),
                 Instant.ofEpochMilli(target.createdMillis()),
                 target.secret(),
-                storage
-                        + "Give the signing secret to the receiver; it is not shown again. Then run: ipfs-cluster-ctl webhooks test "
+                storage + (creator.isOperator() ? "" : creator.hint("This webhook") + " ")
+ + "Give the signing secret to the receiver; it is not shown again. Then run: ipfs-cluster-ctl webhooks test "
                         + name);
     }
 
@@ -229,6 +230,9 @@ final class WebhookEndpoints {
 
     CommandResult test(String name) {
         WebhookRow row = find(name);
+        if (services.hasEnded(row)) {
+            throw new HttpStatusException(409, row.explainEnded());
+        }
         WebhookTarget target =
                 services.open(row).orElseThrow(() -> new ClusterException(ErrorCode.UNAVAILABLE, row.explainLocked()));
         WebhookClient.Outcome outcome =
@@ -298,7 +302,7 @@ final class WebhookEndpoints {
                 queue.queued(),
                 queue.watched(),
                 queue.dropped(),
-                opened.map(one -> disabled ? DisabledTarget.explain(one) : queue.error())
+                services.hasEnded(target) ? target.explainEnded() : opened.map(one -> disabled ? DisabledTarget.explain(one) : queue.error())
                         .orElseGet(target::explainLocked),
                 disabled);
     }

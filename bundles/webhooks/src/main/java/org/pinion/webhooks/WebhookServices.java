@@ -30,6 +30,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.credential.Creators;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobBuilder;
 import org.pinion.toolkit.job.JobScope;
@@ -50,6 +51,7 @@ record WebhookServices(
         Parts parts,
         WebhookClient client,
         Queries queries,
+ Creators creators,
         TableRows<WebhookRow> targets,
         TableRows<DisabledTarget> disabled) {
     /** Defines a job that runs in the lane. */
@@ -85,6 +87,10 @@ record WebhookServices(
     Optional<WebhookTarget> open(WebhookRow row) {
         return row.open(parts.of(Sealer.class).now())
                 .or(() -> copies().get(row.id()).map(row::targetOf));
+    }
+
+    boolean hasEnded(WebhookRow row) {
+        return creators.hasEnded(row.creator(), executors.clock().instant());
     }
 
     TargetCopies copies() {

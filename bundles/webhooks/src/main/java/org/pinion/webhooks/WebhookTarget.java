@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.pinion.toolkit.credential.Creator;
 
 /**
  * A receiver of webhooks.
@@ -33,8 +34,9 @@ import javax.crypto.spec.SecretKeySpec;
  * @param events the names of the subscribed events
  * @param createdMillis when it was added
  * @param secret {@code whsec_} and the signing key in base64
+ * @param creator with whom it ends
  */
-record WebhookTarget(String name, String id, URI url, List<String> events, long createdMillis, String secret) {
+record WebhookTarget(String name, String id, URI url, List<String> events, long createdMillis, String secret, Creator creator) {
 
     private static final String SECRET_PREFIX = "whsec_";
     private static final String HMAC = "HmacSHA256";
@@ -58,7 +60,7 @@ record WebhookTarget(String name, String id, URI url, List<String> events, long 
      * @param events empty for all
      * @throws IllegalArgumentException if the name or the URL is unusable
      */
-    static WebhookTarget create(String name, String url, List<String> events, long nowMillis) {
+    static WebhookTarget create(String name, String url, List<String> events, long nowMillis, Creator creator) {
         SecureRandom random = new SecureRandom();
         byte[] key = new byte[32];
         random.nextBytes(key);
@@ -70,7 +72,7 @@ record WebhookTarget(String name, String id, URI url, List<String> events, long 
                         ? EventType.texts()
                         : events.stream().distinct().toList(),
                 nowMillis,
-                SECRET_PREFIX + Base64.getEncoder().encodeToString(key));
+                SECRET_PREFIX + Base64.getEncoder().encodeToString(key), creator);
     }
 
     /** The errors do not repeat the URL, which may hold a credential. */

@@ -14,6 +14,7 @@
 package org.pinion.webhooks;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
@@ -70,6 +72,9 @@ final class Webhooks implements PinsetListener {
     private final DormantListener<PinsetListener> pinset;
     private volatile boolean hadTargets;
     private volatile boolean targetsKnown;
+
+    /** When the first creator of a subscribed target expires. */
+    private long expiryMillis = Long.MAX_VALUE;
 
     /** Any thread. */
     Webhooks(WebhookServices services) {
@@ -129,7 +134,7 @@ final class Webhooks implements PinsetListener {
     private Next takeChanges() {
         // The batch is taken first, so that a target gets every change that came after it was added.
         PinChanges.Batch first = firstBatch();
-        if (outdated.getAndSet(false)) {
+        if (outdated.getAndSet(false) || services.nowMillis() >= expiryMillis) {
             try {
                 reload();
             } catch (RuntimeException e) {
@@ -138,12 +143,13 @@ final class Webhooks implements PinsetListener {
             }
         }
         store(first);
-        return changes.isEmpty() ? Next.IDLE : Next.NOW;
+        return changes.isEmpty() ? services.at(expiryMillis) : Next.NOW;
     }
 
     private void reload() {
         Datastore store = services.parts().of(Datastore.class).now();
         boolean read = false;
+        expiryMillis = Long.MAX_VALUE;
         if (services.targets().isReadable() && store != null) {
             List<WebhookRow> rows = services.rows();
             read = true;
@@ -152,7 +158,12 @@ final class Webhooks implements PinsetListener {
                 sealing.start();
             }
             if (hadTargets) {
-                subscribe(rows.stream().flatMap(row -> open(row).stream()).toList());
+                List<WebhookRow> valid = rows.stream().filter(row -> !services.hasEnded(row)).toList();
+                expiryMillis = valid.stream()
+                        .flatMap(row -> Stream.ofNullable(row.creator().expires()))
+                        .map(Instant::toEpochMilli)
+                        .reduce(Long.MAX_VALUE, Math::min);
+                subscribe(valid.stream().flatMap(row -> open(row).stream()).toList());
             }
             if (!orphans(store).isEmpty()) {
                 cleanup.wakeAfter(QUEUE_DELETION_DELAY);
@@ -197,10 +208,12 @@ final class Webhooks implements PinsetListener {
     }
 
     private Next deleteOrphans() {
+        if (outdated.get() || !services.targets().isReadable()) {
+            return Next.IDLE;
+        }
         // A queue may belong to a row that this peer cannot read or decrypt.
-        if (!outdated.get()
-                && services.targets().isReadable()
-                && services.targets().keys("").take(subscriptions.size() + 1).size() == subscriptions.size()) {
+        int known = subscriptions.size() + (int) services.rows().stream().filter(services::hasEnded).count();
+        if (services.targets().keys("").take(known + 1).size() == known) {
             Datastore store = services.require(Datastore.class);
             orphans(store).forEach(id -> MessageQueue.delete(store, id));
         }

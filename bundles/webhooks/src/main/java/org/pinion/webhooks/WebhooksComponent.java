@@ -30,6 +30,8 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.CreatedCredentials;
+import org.pinion.toolkit.credential.Creators;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -65,6 +67,7 @@ public final class WebhooksComponent {
                 parts,
                 client,
                 new Queries(parts),
+ new Creators(parts),
                 WebhookRow.TABLE.open(parts),
                 DisabledTarget.TABLE.open(parts));
         webhooks = new Webhooks(services);
@@ -73,6 +76,12 @@ public final class WebhooksComponent {
         parts.provide(ProblemSource.class, webhooks.sealing()::problems);
         parts.provide(EndpointProvider.class, endpoints::endpoints);
         parts.provide(SealedValues.class, webhooks.sealing());
+        parts.provide(
+                CreatedCredentials.class,
+                revocation -> services.rows().stream()
+                        .filter(row -> row.creator().revocations().contains(revocation) && !services.hasEnded(row))
+                        .map(WebhookRow::toString)
+                        .toList());
         // This comes first, because a peer that answers only the others counts as one of release 986b243.
         services.queries()
                 .answer(
@@ -90,6 +99,7 @@ public final class WebhooksComponent {
         services.disabled().listen(id -> webhooks.reloadSoon());
         Runnable reload = webhooks::reloadSoon;
         services.targets().storage().listen(reload);
+        services.creators().listen(reload);
         parts.of(Sealer.class).listen(reload);
         parts.of(Datastore.class).listen(reload);
         // This runs after the listeners are withdrawn, and while the datastore can still be used.

@@ -30,6 +30,7 @@ import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.credential.Creator;
 
 /** The URL and the secret of a webhook are sealed in the records unless a peer of an earlier release could then not send its events. */
 class SealingJobTest {
@@ -51,7 +52,7 @@ class SealingJobTest {
     }
 
     private String add() {
-        NewWebhook added = first.endpoints().add("ci", receiver.url() + "?key=hunter2", List.of());
+        NewWebhook added = first.endpoints().add("ci", receiver.url() + "?key=hunter2", List.of(), Creator.OPERATOR);
         receiver.secret = added.secret();
         return added.hint();
     }

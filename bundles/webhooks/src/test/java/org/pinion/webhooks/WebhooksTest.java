@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
@@ -42,6 +44,7 @@ import org.pinion.itests.testkit.fakes.TrackerWorld;
 import org.pinion.json.model.webhooks.Webhook;
 import org.pinion.json.model.webhooks.WebhookDelivery;
 import org.pinion.spi.Pin;
+import org.pinion.spi.access.Users;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Workload;
@@ -55,6 +58,8 @@ import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.credential.CreatedCredentials;
+import org.pinion.toolkit.credential.Creator;
 import org.pinion.webhooks.QueuedMessage.Phase;
 
 /** What receivers get from a cluster, whose clocks run a hundred times faster than real ones. */
@@ -86,8 +91,30 @@ class WebhooksTest {
         to.secret = cluster.peers
                 .get(0)
                 .endpoints()
-                .add(name, to.url(), List.of(events))
+                .add(name, to.url(), List.of(events), Creator.OPERATOR)
                 .secret();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWebhookEndsWithTheRevocationOrTheExpiryOfItsCreator(boolean expires) {
+        WebhookCluster cluster = new WebhookCluster(1, LONG, folder);
+        opened.push(cluster);
+        WebhookCluster.Peer peer = cluster.peers.get(0);
+        Instant expiry = expires ? cluster.executors.clock().instant().plusSeconds(600) : null;
+        receiver.secret = peer.endpoints()
+                .add("ci", receiver.url(), List.of(), new Creator("token a of b", List.of("token/1"), expiry))
+                .secret();
+        await("the subscription", () -> !peer.status().targets().isEmpty());
+        assertThat(peer.service(CreatedCredentials.class).orElseThrow().endingWith("token/1")).containsExactly("webhook ci");
+
+        if (!expires) {
+            cluster.records.put(Users.REVOCATIONS_TABLE, "token/1", new byte[1]).toCompletableFuture().join();
+        }
+
+        await("the end of the subscription", () -> peer.status().targets().isEmpty());
+        assertThat(peer.endpoints().list().get(0).error()).contains("has ended with the token a of b");
+        assertThatThrownBy(() -> peer.endpoints().test("ci")).hasMessageContaining("has ended");
     }
 
     private void await(String what, BooleanSupplier condition) {
@@ -390,14 +417,14 @@ class WebhooksTest {
         WebhookEndpoints endpoints = cluster(1, LONG).peers.get(0).endpoints();
         for (String url :
                 List.of("ftp://127.0.0.1/", "/hook", "http://", "http://127.0.0.1:70000/", "http://127.0.0.1/a\nb")) {
-            assertThatThrownBy(() -> endpoints.add("other", url, List.of())).hasMessageStartingWith("the URL");
+            assertThatThrownBy(() -> endpoints.add("other", url, List.of(), Creator.OPERATOR)).hasMessageStartingWith("the URL");
         }
-        assertThatThrownBy(() -> endpoints.add("other", "http://bob:hunter2@127.0.0.1/", List.of()))
+        assertThatThrownBy(() -> endpoints.add("other", "http://bob:hunter2@127.0.0.1/", List.of(), Creator.OPERATOR))
                 .hasMessageContaining("must not contain a user")
                 .hasMessageNotContaining("hunter2");
-        assertThatThrownBy(() -> endpoints.add("a b", receiver.url(), List.of()))
+        assertThatThrownBy(() -> endpoints.add("a b", receiver.url(), List.of(), Creator.OPERATOR))
                 .hasMessageContaining("letters");
-        assertThatThrownBy(() -> endpoints.add("ci", receiver.url(), List.of())).hasMessageContaining("exists");
+        assertThatThrownBy(() -> endpoints.add("ci", receiver.url(), List.of(), Creator.OPERATOR)).hasMessageContaining("exists");
 
         assertThat(receiver.secret).startsWith("whsec_");
         assertThat(endpoints.list().toString()).contains(receiver.url()).doesNotContain("whsec_");

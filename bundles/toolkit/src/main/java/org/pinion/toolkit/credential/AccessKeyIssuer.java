@@ -42,8 +42,9 @@ public interface AccessKeyIssuer {
      * A new key.
      *
      * @param scope a sentence that says whose buckets it opens
+     * @param lifetime a sentence that says with what it ends; empty if the operator has created it
      */
-    record Issued(String id, String secret, String scope) {
+    record Issued(String id, String secret, String scope, String lifetime) {
         /** The lines with the environment variables in which clients look for a key. */
         public String variables() {
             return "AWS_ACCESS_KEY_ID=" + id + "\nAWS_SECRET_ACCESS_KEY=" + secret;

@@ -25,8 +25,8 @@ import org.pinion.spi.access.Users;
  * @param owner null for a credential of the operator, which ends with no user
  * @param expires when it stops working; null for never
  * @param parent the ID of a credential of the same kind whose revocation ends this one too; null for none
- * @param tokenRevocations keys in {@link Users#REVOCATIONS_TABLE} of which any one ends it too, from the terms of the token that has created it. It must not
- *     expire after that token, whose revocation is then pruned.
+ * @param tokenRevocations keys in {@link Users#REVOCATIONS_TABLE} of which any one ends it too, namely those of its {@link Creator}. It must not
+ *     expire after its creator, whose revocation is then pruned.
  */
 public record Credential(
         String id,

@@ -169,14 +169,11 @@ public final class Credentials<R> {
     public void listen(Runnable changed) {
         rows.storage().listen(changed);
         rows.listen(id -> changed.run());
-        removals.listen(key -> changed.run());
+        new Creators(parts).listen(changed);
         if (!kind.format.table().equals(Users.REVOCATIONS_TABLE)) {
             writes.revocations().listen(key -> changed.run());
         }
-        Runnable subscribe = () -> Optional.ofNullable(notices.now())
-                .ifPresent(running -> parts.untilClosed(running.onReceive(changed)::cancel));
-        notices.listen(subscribe);
-        subscribe.run();
+        
     }
 
     /**
@@ -225,6 +222,14 @@ public final class Credentials<R> {
     /** Whether a credential is neither {@linkplain #isRevoked revoked} nor expired. For lists and limits. */
     public boolean isValid(R row, Instant now) {
         return !terms(row).isExpired(now) && !isRevoked(row);
+    }
+
+    /** The valid credentials that a key of their {@link Credential#tokenRevocations} would end; see {@link CreatedCredentials}. */
+    public List<R> endingWith(String revocation) {
+        Instant now = clock.instant();
+        return rows.scan("")
+                .filter(row -> kind.describe.apply(row).tokenRevocations().contains(revocation) && isValid(row, now))
+                .take(Integer.MAX_VALUE);
     }
 
     /** What ends a credential. */

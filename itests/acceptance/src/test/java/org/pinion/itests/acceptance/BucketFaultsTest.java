@@ -99,13 +99,13 @@ class BucketFaultsTest {
             a.startWithoutWaiting();
             if (consensus.equals("crdt")) {
                 a.awaitReady();
-                Program.Result refusal = a.ctl("peers", "rm", c.id());
+                Program.Result refusal = a.ctl("--token", a.operatorToken(), "peers", "rm", c.id());
                 assertThat(refusal.out() + refusal.err()).contains("peer1", "--force");
                 assertThat(linkStatus(a, link)).isEqualTo(503);
                 assertThat(peers.status(0, revoked, "deleted")).isEqualTo(503);
-                a.ctl("peers", "rm", "--force", c.id()).expectSuccess();
-            }
-            b.start();
+                a.ctl("--token", a.operatorToken(), "peers", "rm", "--force", c.id()).expectSuccess();
+ }
+ b.start();
             if (consensus.equals("raft")) {
                 a.awaitReady().ctl("peers", "rm", c.id()).expectSuccess();
             }

@@ -101,7 +101,7 @@ class OwnAccessKeysTest {
     }
 
     @Test
-    void aKeyEndsWithTheRevocationOfItsTokenAndAnAdministratorsKeyDoesNot() {
+    void aKeyEndsWithTheRevocationOfItsTokenAndTheOperatorsKeyDoesNot() {
         String own = create(as(token("ada", "own", "laptop")));
         String given = create(operator, "user=ada");
         Caller running = SimulatedKeys.authenticate(peers.peer(1), own);
@@ -198,7 +198,7 @@ class OwnAccessKeysTest {
         Map<?, ?> own = (Map<?, ?>) as(token("ada", "own", "laptop")).call("AccessKeyCreate");
         Map<?, ?> given = (Map<?, ?>) operator.call("AccessKeyCreate", "user=ada");
 
-        assertThat(own.get("hint")).asString().contains("ends when your token laptop expires or is revoked");
+        assertThat(own.get("hint")).asString().contains("ends with the token laptop of ada");
         assertThat(given.get("hint")).isNull();
     }
 

@@ -100,7 +100,7 @@ class StartingPeerTest {
     }
 
     @Test
-    void theLastPeerAcceptsItsInitialTokenAndAllOthersOnceTheLostMemberIsRemoved() {
+    void theLastPeerAcceptsTokensAlsoItsInitialOneOnlyOnceTheLostMemberIsRemoved() {
         peers = new CredentialCluster(Mode.CRDT, 2);
         Issued token = Kind.TOKEN.issue(peers.peer(0));
         Issued initial = new Issued("initial", "5e".repeat(32));
@@ -110,10 +110,11 @@ class StartingPeerTest {
         SimulatedPeer last = peers.start(1);
         peers.pause();
         assertThat(Kind.TOKEN.use(last, token)).startsWith(UNKNOWN);
-        assertThat(Kind.TOKEN.use(last, initial)).isEqualTo("served");
+        assertThat(Kind.TOKEN.use(last, initial)).startsWith(UNKNOWN);
 
         last.operator().forceRemoval(peers.peer(0).id.toString());
         assertThat(Kind.TOKEN.use(last, token)).isEqualTo("served");
+ assertThat(Kind.TOKEN.use(last, initial)).isEqualTo("served");
     }
 
     @Test

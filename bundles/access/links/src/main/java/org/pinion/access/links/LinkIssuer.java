@@ -25,6 +25,8 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.Creator;
+import org.pinion.toolkit.credential.Creators;
 import org.pinion.toolkit.credential.CredentialOwner;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.internal.AgreedTime;
@@ -39,6 +41,7 @@ final class LinkIssuer {
     private final SharedContent content;
     private final LinkClaims claims;
     private final Part<ApiUrls> urls;
+    private final Creators creators;
 
     LinkIssuer(
             Credentials<LinkRow> links,
@@ -53,19 +56,21 @@ final class LinkIssuer {
         this.content = content;
         this.claims = claims;
         urls = parts.of(ApiUrls.class);
+        creators = new Creators(parts);
     }
 
     /** Records a link of the exchange's caller, and returns the only copy of its secret. */
     NewShareLink issue(String reference, Duration lifetime, Exchange exchange) {
         Caller caller = exchange.caller();
         CredentialOwner owner = caller.kind() == Caller.Kind.OPERATOR ? null : links.owner(caller.user());
+        Creator creator = creators.of(caller);
         SharedContent.Found found = content.find(reference, caller);
         ShareLinks.Grant grant = found.grant();
         AgreedTime.Medians now = clock.require();
         // The secret of a recorded link must not get lost, so what can fail comes first.
         ApiUrls.Location gateway = urls.get().locate("gateway", exchange.request());
         Instant created = now.earlier().truncatedTo(ChronoUnit.SECONDS);
-        Instant expires = created.plusSeconds(lifetime.toSeconds());
+        Instant expires = creator.limit(created.plusSeconds(lifetime.toSeconds()));
         if (!now.later().isBefore(expires)) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE,
@@ -84,8 +89,7 @@ final class LinkIssuer {
                 grant.source().toString(),
                 grant.label(),
                 created,
-                expires,
-                keyId);
+                expires, keyId, creator.isOperator() ? null : creator);
         exchange.auditTarget(link.id() + " until " + expires + " " + link.source());
         add(link, now.later());
         return describe(link, key, claim(link, found), gateway);
@@ -103,10 +107,11 @@ final class LinkIssuer {
 
     private static NewShareLink describe(LinkRow link, byte[] key, Instant keptUntil, ApiUrls.Location gateway) {
         Instant expires = link.expires();
+        Creator creator = link.creator();
         String path = ShareLinks.PATH + LinkSecret.of(link, key) + "/" + UrlText.encode(link.label());
         String hint = "Anybody with this link can read " + ContentReferences.quote(link.label()) + " until " + keptUntil
                 + (keptUntil.isBefore(expires) ? ", when its pin expires" : "") + ". It is shown only once; \"share rm "
-                + link.id() + "\" revokes it.\n" + gateway.advice()
+                + link.id() + "\" revokes it." + (creator == null ? "" : " " + creator.hint("It also")) + "\n" + gateway.advice()
                 + (gateway.url().isEmpty() ? " Put the address of a gateway of the cluster before this path." : "");
         return new NewShareLink(link.id(), gateway.url() + path, path, link.cid(), expires, hint.strip());
     }

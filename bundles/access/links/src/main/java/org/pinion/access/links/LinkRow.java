@@ -15,10 +15,12 @@ package org.pinion.access.links;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.DocumentField;
+import org.pinion.toolkit.credential.Creator;
 import org.pinion.toolkit.credential.Credential;
 import org.pinion.toolkit.credential.CredentialKind;
 import org.pinion.toolkit.credential.CredentialOwner;
@@ -32,6 +34,7 @@ import org.pinion.toolkit.table.TablePolicy;
  * @param owner null if an operator has created the link
  * @param source the path from a pin's root that led to {@code cid}
  * @param key the ID of the key that signs it
+ * @param creator null if an operator has created the link
  */
 record LinkRow(
         String id,
@@ -41,14 +44,15 @@ record LinkRow(
         String label,
         Instant created,
         Instant expires,
-        String key) {
+        String key,
+ @DocumentField(optional = true) @Nullable Creator creator) {
     /** An unreadable row grants nothing. */
     static final CredentialKind<LinkRow> KIND = CredentialKind.of(
             Table.of("links", RowCodec.json(LinkRow.class))
                     .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false))
                     .skipUnreadable(),
             "link-revocations",
-            link -> new Credential(link.id, link.owner, link.expires));
+            link -> new Credential(link.id, link.owner, link.expires, null, link.creator == null ? List.of() : link.creator.revocations()));
 
     /** Empty for an operator. */
     String user() {
@@ -62,15 +66,14 @@ record LinkRow(
 
     /** The fields that the secret signs, which are all of them. Links that have been sent depend on this list. */
     List<String> signedFields() {
-        return List.of(
-                id,
+        Stream<String> always = Stream.of(id,
                 user(),
                 owner == null ? "" : owner.generation() + (owner.added() ? "+" : ""),
                 cid.toString(),
                 source,
                 label,
                 Long.toString(created.getEpochSecond()),
-                Long.toString(expires.getEpochSecond()),
-                key);
+                Long.toString(expires.getEpochSecond()), key);
+ return Stream.concat(always, Stream.ofNullable(creator).map(Creator::encode)).toList();
     }
 }

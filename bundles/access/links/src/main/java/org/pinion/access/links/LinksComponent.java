@@ -34,6 +34,7 @@ import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.Claims;
+import org.pinion.toolkit.credential.CreatedCredentials;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.internal.LinkedContent;
 import org.pinion.toolkit.internal.ShareLinks;
@@ -65,6 +66,9 @@ public final class LinksComponent implements ShareLinks, SealedValues, EndpointP
         parts.provide(ClaimKind.class, new LinkKind(parts.of(Claims.class), this));
         parts.provide(UsageSource.class, this);
         parts.provide(LinkedContent.class, this);
+        parts.provide(
+                CreatedCredentials.class,
+                revocation -> links.endingWith(revocation).stream().map(link -> "share link " + link.id()).toList());
         Job review = Job.define("links.review", JobScope.ONE_PEER_PER_KEY, parts, executors)
                 .needs(links.rows().storage(), parts.of(Claims.class), parts.of(PinOwners.class))
                 .paced(20, Duration.ofMinutes(1))

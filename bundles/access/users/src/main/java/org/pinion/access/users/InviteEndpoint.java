@@ -34,6 +34,7 @@ import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.tls.AuthorityCertificate;
+import org.pinion.toolkit.credential.Creator;
 import org.pinion.toolkit.internal.RemoteAccess;
 
 /** {@code users invite}: a user, a token and a listener with TLS in one command. Any thread. */
@@ -107,7 +108,9 @@ default on port 9443 of all interfaces, with a self-signed certificate, saved as
                     409,
                     "remote access is closed; run \"remote open\" first, or pass --address HOST to open only this peer's REST API");
         }
-        String notice = inUse.getAsBoolean() ? "" : TokenEndpoints.FIRST_TOKEN + Lockout.confirmFirstToken(call, role);
+        Creator creator = store.creators.of(call.exchange().caller());
+        String notice = (inUse.getAsBoolean() ? "" : TokenEndpoints.FIRST_TOKEN + Lockout.confirmFirstToken(call, role))
+                + (creator.isOperator() ? "" : "\n" + creator.hint("This token"));
         String text = TokenText.generate(account.user());
         String id = TokenText.id(text);
         String name = "invited-" + id.substring(id.length() - 6);
@@ -117,7 +120,7 @@ default on port 9443 of all interfaces, with a self-signed certificate, saved as
             if (!store.wasAdded(account)) {
                 store.add(account, now);
             }
-            store.tokens.issue(Token.of(text, account, name, new Token.Grant(role, false, ""), now));
+            store.tokens.issue(Token.of(text, account, name, new Token.Grant(role, false, ""), now).limitedBy(null, null, creator));
         };
         if (remote.isPresent()) {
             issue.run();

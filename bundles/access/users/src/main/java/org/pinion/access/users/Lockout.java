@@ -33,6 +33,9 @@ final class Lockout {
                     + "  ipfs-cluster-service shell -c 'cluster:users-add admin'\n"
                     + "  ipfs-cluster-service shell -c 'cluster:tokens-create --user admin --role admin --name admin'";
 
+    /** A token that the one in use creates would end with it. */
+    static final String CREATE_ANOTHER = "create another one first, as the operator on the machine of a peer";
+
     /** The parameter that overrides {@link #check}. */
     static final Parameter FORCE =
             Parameter.query("force", ApiSchema.BOOLEAN, "Proceeds even if no token with the role admin remains");
@@ -59,8 +62,9 @@ final class Lockout {
         return "\n" + warning + RECOVERY;
     }
 
-    /** Refuses with 409 if an administrator is about to revoke the token in use, and no other administrator's token remains. */
-    void check(EndpointCall call, Predicate<Token> revoked) {
+    /** Refuses with 409 if an administrator is about to end the token in use by a revocation, and no other administrator's token remains. */
+    void check(EndpointCall call, String revocation, String advice) {
+        Predicate<Token> revoked = token -> store.endsWith(token, revocation);
         Caller caller = call.exchange().caller();
         boolean revokesItself = caller.role() == Role.ADMIN
                 && store.token(caller.attributes().getOrDefault(SelfService.TOKEN_ID, ""))
@@ -69,8 +73,8 @@ final class Lockout {
         if (revokesItself && !call.flag(FORCE.name()) && !hasAdministratorBesides(revoked)) {
             throw new HttpStatusException(
                     409,
-                    "this would revoke the last token with the role admin; create another one first; --force revokes it"
-                            + " anyway, and the local shell of a peer can then create a new one");
+                    "this would revoke the last token with the role admin; " + advice + "; --force revokes it"
+ + " anyway, and the local shell of a peer can then create a new one");
         }
     }
 

@@ -19,9 +19,12 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.toolkit.credential.Creator;
+import org.pinion.toolkit.credential.Credential;
 import org.pinion.toolkit.internal.SelfService;
 import org.pinion.toolkit.internal.SiteNames;
 
@@ -36,6 +39,7 @@ import org.pinion.toolkit.internal.SiteNames;
  * @param created when it was created
  * @param expires when it stops working; null for never
  * @param parent the ID of the token with which its user created it; null if an administrator did
+ * @param creator with whom it ends
  */
 record Token(
         String id,
@@ -45,8 +49,8 @@ record Token(
         String hash,
         Instant created,
         @Nullable Instant expires,
-        @Nullable String parent) {
-
+        @Nullable String parent,
+        Creator creator) {
     private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
     /**
@@ -65,16 +69,30 @@ record Token(
         }
     }
 
-    /** The record of a new token with this secret text. It has no expiry and no parent. */
+    /** The record of a new token with this secret text. It is the operator's, and has no expiry. */
     static Token of(String text, Account account, String name, Grant grant, Instant now) {
         String hash = HexFormat.of().formatHex(TokenText.sha256(text));
         return new Token(
-                TokenText.id(text), account, name, grant, hash, now.truncatedTo(ChronoUnit.SECONDS), null, null);
+                TokenText.id(text), account, name, grant, hash, now.truncatedTo(ChronoUnit.SECONDS), null, null, Creator.OPERATOR);
     }
 
-    /** This token, valid only until a time or until a parent token ends; null sets no such limit. */
-    Token limitedBy(@Nullable Instant expiry, @Nullable String parentId) {
-        return new Token(id, account, name, grant, hash, created, expiry, parentId);
+    /** This token, valid only until a time, unless that is null, and until its creator ends. */
+    Token limitedBy(@Nullable Instant expiry, @Nullable String parentId, Creator by) {
+        return new Token(id, account, name, grant, hash, created, expiry == null ? by.expires() : by.limit(expiry), parentId, by);
+    }
+
+    Credential credential() {
+        return new Credential(
+                id,
+                account.owner(),
+                expires,
+                parent,
+                Stream.concat(Stream.of(Creator.ONLY_ITSELF + id), creator.revocations().stream()).toList());
+    }
+
+    /** Names it among the tokens of all users. */
+    String title() {
+        return "token " + name + " of " + account.user();
     }
 
     /** Throws for a damaged record. */
@@ -83,6 +101,7 @@ record Token(
         String parent = fields.get("parent");
         String hash = fields.getOrDefault(hashField(parent), "");
         String expires = fields.get("expires");
+        String creator = fields.get("creator");
         Account account = Account.ofKey(fields.getOrDefault("account", "")).orElseThrow();
         if (!HASH.matcher(hash).matches()
                 || !TokenText.isId(id)
@@ -101,7 +120,8 @@ record Token(
                 hash,
                 Instant.parse(fields.getOrDefault("created", "")),
                 expires == null ? null : Instant.parse(expires),
-                parent);
+ parent,
+ creator == null ? Creator.OPERATOR : Creator.decode(creator));
     }
 
     /** An earlier release would accept a derived token after its parent's revocation, so it must not find the hash. */
@@ -133,7 +153,10 @@ record Token(
         if (parent != null) {
             fields.put("parent", parent);
         }
-        return RecordFields.encode(fields);
+        if (!creator.isOperator()) {
+ fields.put("creator", creator.encode());
+ }
+ return RecordFields.encode(fields);
     }
 
     boolean isExpired(Instant now) {

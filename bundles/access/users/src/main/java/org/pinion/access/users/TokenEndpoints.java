@@ -45,6 +45,7 @@ import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.Creator;
 import org.pinion.toolkit.internal.SelfService;
 import org.pinion.toolkit.internal.SiteNames;
 
@@ -55,6 +56,7 @@ import org.pinion.toolkit.internal.SiteNames;
  */
 final class TokenEndpoints {
     private static final String EXPIRE_IN = "expire-in";
+    private static final String KEEP_CREATED = "keep-created";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
     private static final int MAX_NAMED_MATCHES = 5;
@@ -69,11 +71,13 @@ final class TokenEndpoints {
     private final BooleanSupplier inUse;
     private final Parts parts;
     private final Lockout lockout;
+    private final Creations creations;
     private final InstantSource clock;
 
-    TokenEndpoints(UserStore store, LastUsesJob lastUses, BooleanSupplier inUse, Parts parts, InstantSource clock) {
+    TokenEndpoints(UserStore store, Creations creations, LastUsesJob lastUses, BooleanSupplier inUse, Parts parts, InstantSource clock) {
         this.store = store;
         this.lastUses = lastUses;
+        this.creations = creations;
         this.inUse = inUse;
         this.parts = parts;
         this.lockout = new Lockout(store, clock);
@@ -119,7 +123,8 @@ final class TokenEndpoints {
                         .command(EndpointCommand.of("tokens create")
                                 .describedAs("""
 Administrators create any token, for a user from "users add". After "config set access.selfservice.tokens true", \
-users with the role own create tokens too, which permit no more than the one in use and end with it.
+users with the role own create tokens too, which permit no more than the one in use.
+                                        A token ends with the token that has created it. One that the operator creates ends only by itself or with its user.
 """)
                                 .example(
                                         "{} --user admin --role admin --name admin",
@@ -168,15 +173,19 @@ users with the role own create tokens too, which permit no more than the one in 
                                         "user",
                                         ApiSchema.USER,
                                         "The token's owner, if several users have a token of that name"),
-                                Lockout.FORCE)
+                                Parameter.query(
+ KEEP_CREATED, ApiSchema.BOOLEAN, "Leaves valid what the token has created; not for a token that may have leaked"),
+ Lockout.FORCE,
+ Confirmation.PARAMETER)
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("tokens rm", "name")
                                 .describedAs("""
-                                        Also ends the running requests of the token, and the tokens and access keys that its user created \
-                                        with it, unless it is an administrator's. A derived token, or one with the role read or add, can revoke only itself.
+                                        Also ends the running requests of the token, and the tokens, access keys, links, invitations and webhooks that \
+                                        were created with it or with those tokens. The command names them. A derived token, or one with the role read or add, can revoke only itself.
                                         """)
                                 .alias("tokens revoke")
-                                .example("{} laptop", "revokes that token, and those that its user created with it")
+                                .example("{} laptop", "revokes that token, and all that was created with it")
+ .example("{} --keep-created initial", "revokes the initial token, but not the tokens that it has created")
                                 .shownAs("{message}"))
                         .jsonOf(TokenEndpoints::revoke));
     }
@@ -197,13 +206,14 @@ users with the role own create tokens too, which permit no more than the one in 
             grant = parent.limit(grant);
             expires = parent.limit(expires);
         }
+        Creator creator = store.creators.of(caller);
         String text = TokenText.generate(account.user());
         Token token = Token.of(text, account, name, grant, now)
-                .limitedBy(expires, parent == null ? null : parent.token().id());
+                .limitedBy(expires, parent == null ? null : parent.token().id(), creator);
         boolean isFirst = !inUse.getAsBoolean();
         String hint = hint(isFirst)
                 + (isFirst ? Lockout.confirmFirstToken(call, grant.role()) : "")
-                + (parent == null ? "" : parent.hint());
+                + (creator.isOperator() ? "" : "\n" + creator.hint("This token"));
         UserToken shown = describe(token);
         store.tokens.issue(token);
         return new NewUserToken(
@@ -215,7 +225,7 @@ users with the role own create tokens too, which permit no more than the one in 
                 shown.publish(),
                 shown.state(),
                 shown.created(),
-                expires,
+ token.expires(),
                 null,
                 text,
                 hint);
@@ -317,20 +327,37 @@ users with the role own create tokens too, which permit no more than the one in 
                     ErrorCode.FORBIDDEN,
                     "a token with the role " + caller.role().text() + " can revoke only itself");
         }
-        String what = "token " + token.name() + " of " + token.account().user();
-        if (store.tokens.isRevoked(token)) {
-            return new CommandResult(
-                    store.tokens.revoke(token.id()).orElseThrow().message(what + " was already revoked"));
+        return new CommandResult(call.flag(KEEP_CREATED) ? revokeOnly(call, token) : revokeWithCreations(call, token));
+    }
+
+    private String revokeOnly(EndpointCall call, Token token) {
+        String revoked = revoked(token);
+        lockout.check(call, Creator.ONLY_ITSELF + token.id(), "create another one first");
+        String created = creations.endingWith(UserStore.revocationOf(token), token::equals);
+        return store.revokeOnly(token, clock.instant()).message(revoked)
+                + (created.isEmpty() ? "" : "\nWhat it has created stays valid:" + created);
+    }
+
+    private String revokeWithCreations(EndpointCall call, Token token) {
+        String revoked = revoked(token);
+        String revocation = UserStore.revocationOf(token);
+        String created = creations.endingWith(revocation, token::equals);
+        String keeping = "--" + KEEP_CREATED + " revokes only the " + token.title() + ", which is safe unless it has leaked";
+        lockout.check(
+                call,
+                revocation,
+                created.isEmpty()
+                        ? Lockout.CREATE_ANOTHER
+                        : "what a token has created ends with it, so " + Lockout.CREATE_ANOTHER + "; " + keeping);
+        if (!created.isEmpty()) {
+            Confirmation.require(call, "What the " + token.title() + " has created ends with it:" + created + "\n" + keeping + ".");
         }
-        lockout.check(call, token::equals);
-        Instant now = clock.instant();
-        long derived = store.derivedFrom(token).stream()
-                .filter(one -> store.tokens.isValid(one, now))
-                .count();
-        return new CommandResult(store.tokens
-                .revoke(token.id())
-                .orElseThrow()
-                .message(what + " was revoked" + (derived == 0 ? "" : ", and " + derived + " that it had created")));
+        return store.tokens.revoke(token.id()).orElseThrow().message(revoked)
+                + (created.isEmpty() ? "" : "\nWhat it had created has ended with it:" + created);
+    }
+
+    private String revoked(Token token) {
+        return token.title() + (store.tokens.isRevoked(token) ? " was already revoked" : " was revoked");
     }
 
     /** Of several tokens with one name, an active one comes before an expired one, and that before a revoked one. */

@@ -75,11 +75,7 @@ record TokenParent(Token token) {
         return wanted == null ? latest : wanted;
     }
 
-    /** Tells the user when the new token ends. */
-    String hint() {
-        return "\nIt ends when your token " + token.name() + " is revoked"
-                + (token.expires() == null ? "." : ", and at " + token.expires() + " at the latest.");
-    }
+    
 
     private static ClusterException forbidden(String message) {
         return new ClusterException(ErrorCode.FORBIDDEN, message);

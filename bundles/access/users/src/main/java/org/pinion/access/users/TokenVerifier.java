@@ -84,10 +84,11 @@ final class TokenVerifier {
                     "the token is unknown; it is mistyped, belongs to another cluster, or has not reached this peer yet");
         }
         boolean isDerived = known.token.parent() != null;
+        boolean hasCreator = isDerived || !known.token.creator().isOperator();
         String remedy = isDerived ? "; its user can create a new one" : "; ask an administrator for a new one";
         if (known.revoked) {
             throw refused(
-                    "the token" + (isDerived ? ", or the one that created it," : "") + " has been revoked" + remedy);
+                    "the token" + (hasCreator ? ", or the one that created it," : "") + " has been revoked" + remedy);
         }
         Instant now = clock.instant();
         if (known.token.isExpired(now)) {
@@ -148,22 +149,14 @@ final class TokenVerifier {
     }
 
     /**
-     * The token in this peer's configuration works before it is recorded. It also works without a majority, as a password there does, so that
-     * the operator of the last peer can remove the lost ones.
+     * The token in this peer's configuration works before it is recorded, but not before this peer knows whether it was revoked.
      */
     private Verified readInitial(Token token) {
-        boolean revoked = false;
-        try {
-            revoked = !store.tokens.knowsRevocations()
+        boolean revoked = !store.tokens.knowsRevocations()
                     && store.tokens
                             .find(token.id())
                             .filter(FoundCredential::isRevoked)
                             .isPresent();
-        } catch (ClusterException e) {
-            if (e.code() != ErrorCode.UNAVAILABLE) {
-                throw e;
-            }
-        }
         return verified(
                 token,
                 revoked || !store.tokens.isStillValid(store.tokens.terms(token).attachTo(token.caller())));

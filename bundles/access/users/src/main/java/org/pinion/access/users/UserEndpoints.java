@@ -42,10 +42,12 @@ final class UserEndpoints {
     private final UserStore store;
     private final Lockout lockout;
     private final UserContent content;
+    private final Creations creations;
     private final InstantSource clock;
 
-    UserEndpoints(UserStore store, UserContent content, InstantSource clock) {
+    UserEndpoints(UserStore store, UserContent content, Creations creations, InstantSource clock) {
         this.content = content;
+        this.creations = creations;
         this.store = store;
         this.lockout = new Lockout(store, clock);
         this.clock = clock;
@@ -110,7 +112,8 @@ create further tokens, undo their unpins and publish names of their own.
                         .response(Documents.json(RemovedUser.class))
                         .command(EndpointCommand.of("users rm", "name")
                                 .describedAs("""
-                                        The user's share links end too. What is handed over counts against the quota of its new user, who may then be \
+                                        All that the user has created ends too: share links, access keys, invitations, webhooks, and the tokens of \
+                                        other users. What is handed over counts against the quota of its new user, who may then be \
                                         over it.
                                         """)
                                 .example("{} alice", "ends all access of alice")
@@ -161,8 +164,10 @@ create further tokens, undo their unpins and publish names of their own.
 
     private RemovedUser remove(EndpointCall call) {
         Account account = require(store, call.text("name"));
-        lockout.check(call, token -> token.account().equals(account));
-        return new UserRemoval(store, content, clock).remove(call, account);
+        String revocation = account.owner().removal().key();
+        lockout.check(call, revocation, Lockout.CREATE_ANOTHER);
+        String created = creations.endingWith(revocation, token -> token.account().equals(account));
+        return new UserRemoval(store, content, created, clock).remove(call, account);
     }
 
     private User describe(Account account) {

@@ -29,8 +29,12 @@ import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.owner.OwnerMarks;
 
-/** Removes a user after naming all that they keep, and gives that to another user on request. Any thread; blocks. */
-record UserRemoval(UserStore store, UserContent content, InstantSource clock) {
+/**
+ * Removes a user after naming all that they keep, and gives that to another user on request. Any thread; blocks.
+ *
+ * @param created the result of {@link Creations#endingWith} for the user
+ */
+record UserRemoval(UserStore store, UserContent content, String created, InstantSource clock) {
     static final Parameter HAND_OVER = Parameter.query(
             "hand-over",
             ApiSchema.USER,
@@ -38,7 +42,16 @@ record UserRemoval(UserStore store, UserContent content, InstantSource clock) {
 
     RemovedUser remove(EndpointCall call, Account account) {
         String heir = call.text(HAND_OVER.name());
-        return heir.isEmpty() ? removeOnly(call, account) : handOverAndRemove(account, heir);
+        return heir.isEmpty() ? removeOnly(call, account) : handOverAndRemove(call, account, heir);
+    }
+
+    /** Asks once, about the content and about the credentials. */
+    private void confirm(EndpointCall call, Account account, String aboutContent) {
+        String warning = aboutContent
+                + (created.isEmpty() ? "" : "\nWhat " + account.user() + " has created ends too:" + created);
+        if (!warning.isEmpty()) {
+            Confirmation.require(call, warning.strip());
+        }
     }
 
     private RemovedUser removeOnly(EndpointCall call, Account account) {
@@ -48,6 +61,7 @@ record UserRemoval(UserStore store, UserContent content, InstantSource clock) {
             kept = content.of(user);
         } catch (ClusterException e) {
             // A revocation must not depend on the features that keep content.
+            confirm(call, account, "");
             return new RemovedUser(
                     revoke(account),
                     "Their content stays, but it could not be listed: " + e.getMessage() + ". \"users claims " + user
@@ -55,19 +69,19 @@ record UserRemoval(UserStore store, UserContent content, InstantSource clock) {
                     null);
         }
         if (kept.isEmpty()) {
+            confirm(call, account, "");
             return new RemovedUser(revoke(account), null, kept);
         }
         String listing = user + " keeps:" + lines(kept) + "\n";
-        Confirmation.require(
-                call,
-                listing + "Removing " + user
+        confirm(call, account, listing + "Removing " + user
                         + " ends their share links, and leaves the rest under their name. --hand-over USER gives it to somebody else.");
         return new RemovedUser(listing + revoke(account), advice(user, kept), kept);
     }
 
-    private RemovedUser handOverAndRemove(Account account, String heir) {
+    private RemovedUser handOverAndRemove(EndpointCall call, Account account, String heir) {
         String user = account.user();
         checkHeir(user, heir);
+        confirm(call, account, "");
         List<KeptContent> kept = content.of(user);
         List<String> stayed = content.handOver(user, heir);
         if (!stayed.isEmpty()) {
@@ -111,7 +125,8 @@ record UserRemoval(UserStore store, UserContent content, InstantSource clock) {
 
     private String revoke(Account account) {
         return store.remove(account, clock.instant())
-                .message("user " + account.user() + " was removed, and their tokens are revoked");
+                .message("user " + account.user() + " was removed, and their tokens are revoked")
+ + (created.isEmpty() ? "" : "\nWhat they had created has ended too:" + created);
     }
 
     private static String lines(List<KeptContent> kept) {

@@ -25,7 +25,8 @@ import java.util.Optional;
 import org.pinion.spi.access.Users;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
-import org.pinion.toolkit.credential.Credential;
+import org.pinion.toolkit.credential.Creator;
+import org.pinion.toolkit.credential.Creators;
 import org.pinion.toolkit.credential.CredentialKind;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.credential.RevocationResult;
@@ -38,6 +39,7 @@ import org.pinion.toolkit.table.TableRows;
 /** Users and their tokens in the cluster records. A removal is a record of its own, like a revocation. Any thread; reads and writes block. */
 final class UserStore {
     private static final String TIME = "time";
+    private static final String REVOKED = "token/";
     private static final RowCodec<Instant> TIMES = RowCodec.of(
             time -> RecordFields.encode(
                     Map.of(TIME, time.truncatedTo(ChronoUnit.SECONDS).toString())),
@@ -60,8 +62,8 @@ final class UserStore {
                             .holdingCredentials()
                             .skipUnreadable(),
                     Users.REVOCATIONS_TABLE,
-                    token -> new Credential(token.id(), token.account().owner(), token.expires(), token.parent()))
-            .withRevocationFormat("token/", UserStore::revocationValue)
+                    Token::credential)
+            .withRevocationFormat(REVOKED, UserStore::revocationValue)
             .withRetention(RETENTION)
             .keepingLastRow()
             .alsoPruning(LAST_USES);
@@ -69,12 +71,14 @@ final class UserStore {
     private final TableRows<Instant> users;
     private final CredentialWrites removals;
     final Credentials<Token> tokens;
+    final Creators creators;
     final TableRows<Instant> lastUses;
 
     UserStore(Parts parts, Executors executors) {
         users = USERS.open(parts);
         removals = new CredentialWrites(Users.REVOCATIONS_TABLE, parts);
         tokens = TOKENS.open(parts, executors);
+        creators = new Creators(parts);
         lastUses = LAST_USES.open(parts);
     }
 
@@ -127,6 +131,21 @@ final class UserStore {
     /** One write also ends all credentials of the account, including those that this peer has not received yet. */
     RevocationResult remove(Account account, Instant now) {
         return new RevocationResult(removals.revoke(account.owner().removal().key(), revocationValue(now), List.of()));
+    }
+
+    /** The key of the record that ends a token and all that it has created. */
+    static String revocationOf(Token token) {
+        return REVOKED + token.id();
+    }
+
+    /** Revokes a token, but not what it has created. A later {@link Credentials#revoke} still ends that. */
+    RevocationResult revokeOnly(Token token, Instant now) {
+        return new RevocationResult(removals.revoke(Creator.ONLY_ITSELF + token.id(), revocationValue(now), List.of()));
+    }
+
+    /** Whether the record with a key in {@link Users#REVOCATIONS_TABLE} ends a token. */
+    boolean endsWith(Token token, String revocation) {
+        return tokens.terms(token).revocations().stream().anyMatch(one -> one.key().equals(revocation));
     }
 
     Optional<Token> token(String id) {

@@ -53,6 +53,7 @@ public final class UsersComponent implements Authenticator, Users, UserInviter, 
     private final Part<LocalPrivacy> privacy;
     private final UserStore store;
     private final UserContent content;
+    private final Creations creations;
     private final InitialToken initial;
     private final LastUsesJob lastUses;
     private final TokenVerifier verifier;
@@ -66,6 +67,7 @@ public final class UsersComponent implements Authenticator, Users, UserInviter, 
         privacy = parts.of(LocalPrivacy.class);
         store = new UserStore(parts, executors);
         content = new UserContent(parts);
+        creations = new Creations(store, parts, clock);
         lastUses = new LastUsesJob(store.lastUses, parts, executors);
         parts.provide(RevocationNotices.class, new RevocationNotices(parts));
         initial = new InitialToken(store, parts, executors);
@@ -125,8 +127,8 @@ public final class UsersComponent implements Authenticator, Users, UserInviter, 
 
     @Override
     public List<Endpoint> endpoints() {
-        List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, content, clock).endpoints());
-        all.addAll(new TokenEndpoints(store, lastUses, this::isClosed, parts, clock).endpoints());
+        List<Endpoint> all = new ArrayList<>(new UserEndpoints(store, content, creations, clock).endpoints());
+        all.addAll(new TokenEndpoints(store, creations, lastUses, this::isClosed, parts, clock).endpoints());
         all.addAll(invitations().endpoints());
         return all;
     }

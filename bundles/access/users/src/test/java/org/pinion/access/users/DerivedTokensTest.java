@@ -65,10 +65,10 @@ class DerivedTokensTest {
 
         assertThat(peer.column("hint", laptop, "TokenCreate", "name=a", "role=add")
                         .get(0))
-                .contains("laptop is revoked, and at ");
+                .contains("ends with the token laptop of alice, at ");
         assertThat(peer.column("hint", lasting, "TokenCreate", "name=b", "role=add")
                         .get(0))
-                .contains("desktop is revoked.");
+                .contains("ends with the token desktop of alice.");
     }
 
     @Test
@@ -134,7 +134,7 @@ class DerivedTokensTest {
         UsersPeer other = new UsersPeer();
         other.receive(peer.export());
         assertThat(other.column("message", SHELL, "TokenRevoke", "name=laptop").get(0))
-                .endsWith("and 1 that it had created");
+                .endsWith("has ended with it:\n  token early of alice");
         String late = derive(laptop, "name=late");
         peer.authenticate(late);
         List<ClusterRecord> backup = peer.export();

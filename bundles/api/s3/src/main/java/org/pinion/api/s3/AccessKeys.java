@@ -39,6 +39,8 @@ import org.pinion.spi.access.Users;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.Creator;
+import org.pinion.toolkit.credential.Creators;
 import org.pinion.toolkit.credential.Credential;
 import org.pinion.toolkit.credential.CredentialKind;
 import org.pinion.toolkit.credential.CredentialOwner;
@@ -67,6 +69,7 @@ public final class AccessKeys implements SealedValues {
             .deletingRevokedRows();
 
     private final Credentials<Row> keys;
+    private final Creators creators;
     private final Part<Sealer> sealer;
     private final Part<Users> users;
     private final InstantSource clock;
@@ -82,8 +85,9 @@ public final class AccessKeys implements SealedValues {
     private record SigningKey(Row row, String scope, byte[] bytes) {}
 
     /**
-     * The token with which a user has created a key, and with which the key ends.
+     * The {@link Creator} of a key.
      *
+     * @param tokenId empty if it is no token
      * @param name as in {@link Caller#credential}
      * @param revocations see {@link Credential#tokenRevocations}
      */
@@ -99,7 +103,7 @@ public final class AccessKeys implements SealedValues {
      * @param user empty for the operator
      * @param generation see {@link Users#generation}
      * @param buckets the {@link BucketLimits}; empty for all that its user and role allow
-     * @param parent null if an administrator has created it
+     * @param parent null if the operator has created it
      */
     record Row(
             String id,
@@ -141,8 +145,20 @@ public final class AccessKeys implements SealedValues {
     AccessKeys(Parts parts, Executors executors) {
         clock = executors.clock();
         keys = KIND.open(parts, executors);
+        creators = new Creators(parts);
         sealer = parts.of(Sealer.class);
         users = parts.of(Users.class);
+    }
+
+    Creator creator(Caller caller) {
+        return creators.of(caller);
+    }
+
+    /** As {@link CreatedCredentials#endingWith}. */
+    List<String> endingWith(String revocation) {
+        return keys.endingWith(revocation).stream()
+                .map(row -> "access key " + row.id + (row.user.isEmpty() ? "" : " of " + row.user))
+                .toList();
     }
 
     Key create(String user, Role role, List<String> buckets, @Nullable Parent parent) {

@@ -27,6 +27,7 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.credential.AccessKeyIssuer;
+import org.pinion.toolkit.credential.CreatedCredentials;
 
 /** Provides the access keys and their commands, also while the API is switched off. */
 @Component(
@@ -47,6 +48,7 @@ public final class AccessKeysComponent implements EndpointProvider {
         parts.provide(AccessKeyIssuer.class, endpoints);
         parts.provide(AccessKeys.class, keys);
         parts.provide(SealedValues.class, keys);
+        parts.provide(CreatedCredentials.class, keys::endingWith);
         parts.provide(EndpointProvider.class, this);
     }
 

@@ -22,10 +22,11 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.CredentialTerms;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.access.Users;
+import org.pinion.toolkit.credential.Creator;
 
 /**
  * What a caller may do with access keys. Administrators manage all of them. Other users manage those of their own keys that permit no more
- * than their token, and a key that they create ends with that token. Immutable.
+ * than their token. A key ends with its {@link Creator}. Immutable.
  */
 record KeyRights(Caller caller) {
     /** Keeps one user from taking all keys of the cluster. */
@@ -43,7 +44,7 @@ record KeyRights(Caller caller) {
     /** Creates a key, or throws {@code FORBIDDEN}. Blocks. */
     AccessKeys.Key create(AccessKeys keys, String user, Role role, List<String> buckets) {
         if (isAdministrator()) {
-            return keys.create(user, role, buckets, null);
+            return keys.create(user, role, buckets, parent(keys));
         }
         if (!isOwn(user)) {
             throw forbidden(
@@ -53,15 +54,15 @@ record KeyRights(Caller caller) {
             throw forbidden("your token has the role " + caller.role().text()
                     + ", so it cannot create a key with the role " + role.text() + "; choose a lower one with --role");
         }
-        AccessKeys.Parent parent = parent();
+        requireToken();
         if (keys.list().stream().filter(row -> row.user().equals(user)).count() >= MAX_KEYS_OF_USER) {
             throw forbidden("you have " + MAX_KEYS_OF_USER + " access keys, which is the limit; revoke one");
         }
-        return keys.create(user, role, buckets, parent);
+        return keys.create(user, role, buckets, parent(keys));
     }
 
-    /** The cluster does not learn when a credential of another issuer ends, so such a credential cannot be a parent. */
-    private AccessKeys.Parent parent() {
+    /** The cluster does not learn when a credential of another issuer ends, so only an administrator may create a key with one. */
+    private void requireToken() {
         String token = caller.attributes().get(TOKEN_ID);
         CredentialTerms terms = CredentialTerms.of(caller).orElse(null);
         if (token == null
@@ -71,13 +72,14 @@ record KeyRights(Caller caller) {
             throw forbidden("only a token of this cluster can create access keys, and your credential ("
                     + caller.credential() + ") is not one; use a token, or ask an administrator");
         }
-        return new AccessKeys.Parent(
-                token,
-                caller.credential(),
-                terms.revocations().stream()
-                        .map(CredentialTerms.Revocation::key)
-                        .toList(),
-                terms.expires());
+        }
+
+    private AccessKeys.@Nullable Parent parent(AccessKeys keys) {
+        Creator creator = keys.creator(caller);
+        return creator.isOperator()
+                ? null
+                : new AccessKeys.Parent(
+                        caller.attributes().getOrDefault(TOKEN_ID, ""), caller.credential(), creator.revocations(), creator.expires());
     }
 
     private boolean isOwn(String user) {
@@ -89,11 +91,7 @@ record KeyRights(Caller caller) {
         return caller.attributes().containsKey(Buckets.ONLY);
     }
 
-    /** A sentence on when the keys end that the caller creates; null if they end with no token. */
-    @Nullable
-    String lifetimeHint() {
-        return isAdministrator() ? null : "This key ends when your " + caller.credential() + " expires or is revoked.";
-    }
+    
 
     private boolean hasCreated(AccessKeys.Row row) {
         AccessKeys.Parent parent = row.parent();

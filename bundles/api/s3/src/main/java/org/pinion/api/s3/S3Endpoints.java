@@ -52,7 +52,7 @@ record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
                         .command(EndpointCommand.of("access-keys create")
                                 .describedAs(
                                         "Administrators create keys for any user. Other users create their own, which"
-                                                + " permit no more than the token in use and end with it.")
+                                                + " permit no more than the token in use. A key ends with the token that has created it.")
                                 .example(
                                         "{} --user ada --role read --bucket photos",
                                         "lets a program read one bucket of ada")
@@ -94,7 +94,7 @@ record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
 
     private NewAccessKey create(EndpointCall call) {
         Issued key = issue(call);
-        String hint = new KeyRights(call.exchange().caller()).lifetimeHint();
+        String hint = key.lifetime().isEmpty() ? null : key.lifetime();
         return new NewAccessKey(key.id(), key.secret(), key.variables(), hint, null);
     }
 
@@ -122,7 +122,7 @@ record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
         Role role = Role.parse(call.text("role"));
         AccessKeys.Key key = new KeyRights(caller).create(keys, user, role, scopes);
         call.exchange().auditTarget(key.row().id() + " " + user);
-        return new Issued(key.row().id(), key.secret(), describeScope(user, role, buckets));
+        return new Issued(key.row().id(), key.secret(), describeScope(user, role, buckets), keys.creator(caller).hint("This key"));
     }
 
     private static String describeScope(String user, Role role, List<String> buckets) {
