@@ -81,6 +81,20 @@ final class ObjectRecords implements ClaimRecords {
                     .orElseGet(() -> internal(toOwner(row), key)));
         }
         ObjectVersion entry = end.entry();
+        if (entry != null && entry.isPart() && end.isDiscarded()) {
+            // It is never listed, but fills its user's trash.
+            return Optional.of(new Claim(
+                    new PinOwner(idOf(key), "", PinOptions.NONE, ""),
+                    entry.cid(),
+                    Claim.Type.INTERNAL,
+                    key,
+                    entry.object().user(),
+                    "",
+                    "",
+                    entry.object().content().size(),
+                    entry.began(),
+                    end.toClaimEnd()));
+        }
         Claim claim = entry != null && entry.isObject()
                 ? toClaim(key, entry)
                 : internal(new PinOwner(idOf(key), "", PinOptions.NONE, ""), key);

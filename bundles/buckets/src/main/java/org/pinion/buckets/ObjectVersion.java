@@ -99,6 +99,10 @@ record ObjectVersion(
         return space.startsWith("o");
     }
 
+    boolean isPart() {
+        return space.startsWith("p");
+    }
+
     boolean isUpload() {
         return space.startsWith("u");
     }

@@ -14,6 +14,7 @@
 package org.pinion.buckets;
 
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.DocumentField;
@@ -47,6 +48,12 @@ record OwnerEndRow(
     /** Whether the object goes on as another version, so that there is nothing to restore. */
     boolean isContinued() {
         return HANDED_OVER.equals(reason) || RETAGGED.equals(reason);
+    }
+
+    /** Whether a part has ended without becoming an object. The sweep also ends the parts of a completed upload, as expired. */
+    boolean isDiscarded() {
+        return EnumSet.of(ClaimEnd.Reason.DELETED, ClaimEnd.Reason.REMOVED, ClaimEnd.Reason.EXPIRED_BY_RULE)
+                .contains(toClaimEnd().reason());
     }
 
     ClaimEnd toClaimEnd() {

@@ -83,13 +83,18 @@ record VersionCommits(BucketTables tables, Executors executors) {
             }
             Stream.concat(versions.stream(), consumed.stream())
                     .takeWhile(next -> hasRoom(commit))
-                    .forEachOrdered(
-                            ending -> addEnd(commit, reader, ending, endOf(ending, Reason.REPLACED, placed.began())));
+                    .forEachOrdered(ending ->
+                            addEnd(commit, reader, ending, endOf(ending, reasonOf(ending, entry), placed.began())));
             if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** The bytes of a part live on in its object, unless another part with its number has discarded them. */
+    private static Reason reasonOf(ObjectVersion ending, ObjectVersion successor) {
+        return successor.isPart() && !successor.cid().equals(ending.cid()) ? Reason.DELETED : Reason.REPLACED;
     }
 
     private Commit addBeginning(Commit commit, ObjectVersion entry) {

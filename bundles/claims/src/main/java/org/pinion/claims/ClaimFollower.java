@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.common.KeyedLock;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -56,6 +58,9 @@ final class ClaimFollower {
 
     private final Map<String, ClaimRecords.Source> sources = new TreeMap<>();
     private final KeyedLock<String> lock = new KeyedLock<>();
+
+    /** How far {@link #preview} has got beyond the saved place. The lock guards it. */
+    private ChangeLogs.@Nullable Place previewed;
 
     ClaimFollower(KindLedger ledger, ClaimTasks tasks) {
         this.ledger = ledger;
@@ -101,16 +106,53 @@ final class ClaimFollower {
         }
         WriteBatch batch = ClaimTasks.newBatch();
         Set<Cid> reviewed = new HashSet<>();
-        page.records().stream()
-                .flatMap(change -> keyOf(change.table(), change.key()).stream())
-                .distinct()
-                .forEach(key -> reviewed.addAll(tasks.checkKey(batch, key, failures)));
+        applyErasures(page);
+        keysIn(page).forEach(key -> reviewed.addAll(tasks.checkKey(batch, key, failures)));
         page.pins().stream()
                 .filter(cid -> reviewed.add(cid) && tasks.concerns(cid))
                 .forEach(cid -> tasks.checkPin(batch, cid, 0, failures));
         tasks.write(batch);
         logs.save(page.next());
+        previewed = null;
         return page.isFull();
+    }
+
+    /**
+     * Counts the latest changes as their users' trash, ahead of the job, whose delay a fast writer could use. It reviews no pin, and leaves the
+     * changes to another thread that is at work.
+     */
+    void preview() {
+        if (lock.isHeld(ledger.name())) {
+            return;
+        }
+        lock.run(ledger.name(), () -> {
+            ChangeLogs.Page page = logs.after(previewed == null ? logs.saved() : previewed, false);
+            previewed = page == null ? null : page.next();
+            if (page != null) {
+                applyErasures(page);
+                keysIn(page).forEach(this::preview);
+            }
+        });
+    }
+
+    private void preview(String key) {
+        try {
+            ledger.trash().update(ledger, ledger.records().read(key).claims());
+        } catch (RuntimeException reportedByTheJob) {
+            // One unreadable claim must not refuse the writes of all users.
+        }
+    }
+
+    private void applyErasures(ChangeLogs.Page page) {
+        page.records().stream()
+                .filter(change -> ledger.erasures().isMark(change.table(), change.key()))
+                .forEach(change -> ledger.trash().erased(ledger, change.key()));
+    }
+
+    private Stream<String> keysIn(ChangeLogs.Page page) {
+        return page.records().stream()
+                .flatMap(change -> keyOf(change.table(), change.key()).stream())
+                .distinct();
     }
 
     private Optional<String> keyOf(String table, String recordKey) {

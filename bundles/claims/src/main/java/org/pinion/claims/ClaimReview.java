@@ -101,6 +101,10 @@ final class ClaimReview {
         return index;
     }
 
+    void previewChanges() {
+        follower.preview();
+    }
+
     /** Schedules the review of pins. Any thread. */
     void add(List<Cid> cids) {
         WriteBatch batch = ClaimTasks.newBatch();
@@ -119,6 +123,7 @@ final class ClaimReview {
             follower.rescan();
             return Next.after(INTERVAL);
         }
+        ledger.trash().expire();
         takeTurn(run);
         expiry.announceDueBy(clock.instant().plus(INTERVAL));
         if (hasMore) {

@@ -61,6 +61,7 @@ final class ClaimTasks {
 
     private static final int MAX_RETRIED_PINS = 20_000;
 
+    private final KindLedger ledger;
     private final ClaimRecords records;
     private final EndIndex index;
     private final ClaimExpiry expiry;
@@ -75,6 +76,7 @@ final class ClaimTasks {
     private final Map<Cid, Boolean> retried = Collections.synchronizedMap(new BoundedMap<>(MAX_RETRIED_PINS, false));
 
     ClaimTasks(KindLedger ledger, EndIndex index, ClaimExpiry expiry) {
+        this.ledger = ledger;
         records = ledger.records();
         this.index = index;
         this.expiry = expiry;
@@ -167,6 +169,7 @@ final class ClaimTasks {
         // The index also says when an end reaches the retention.
         group.claims().stream().filter(claim -> !claim.isLive()).forEach(claim -> index.add(batch, claim));
         expiry.index(batch, key, group.claims());
+        ledger.trash().update(ledger, group.claims());
         Instant due = group.pruneAt();
         if (due != null) {
             add(batch, KEY + key, due.isBefore(clock.instant()) ? clock.instant() : due, 0);

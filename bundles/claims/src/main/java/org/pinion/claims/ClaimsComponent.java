@@ -27,6 +27,7 @@ import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.ClaimHistory;
 import org.pinion.toolkit.internal.TrashReach;
+import org.pinion.toolkit.internal.UserTrash;
 
 /** Gives each {@link ClaimKind} its part of the ledger, and registers the services that span all kinds. */
 @Component(
@@ -54,6 +55,7 @@ public final class ClaimsComponent {
         parts.provide(Claims.class, ledger);
         parts.provide(ClaimHistory.class, new LedgerHistory(ledger, parts));
         parts.provide(UsageSource.class, ledger);
+        parts.provide(UserTrash.class, ledger.trash());
     }
 
     private void kindsChanged() {

@@ -15,6 +15,7 @@ package org.pinion.claims;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -56,15 +57,37 @@ final class Erasures {
         return kind + "/until/" + HexFormat.of().toHexDigits(millis);
     }
 
+    /** The key of the record that erases one claim. */
+    String markOf(Claim ended) {
+        return key(ended.cid(), ended.id().id());
+    }
+
+    /** Whether a record is a mark of this kind that exists. */
+    boolean isMark(String table, String key) {
+        return table.equals(TABLE.name()) && key.startsWith(kind + "/") && rows.contains(key);
+    }
+
+    /** The time up to which a mark erases all claims; empty for the mark of one claim. */
+    OptionalLong untilOf(String mark) {
+        String prefix = kind + "/until/";
+        return mark.startsWith(prefix)
+                ? OptionalLong.of(HexFormat.fromHexDigitsToLong(mark, prefix.length(), mark.length()))
+                : OptionalLong.empty();
+    }
+
     boolean covers(Claim ended) {
-        return rows.contains(key(ended.cid(), ended.id().id()))
+        return rows.contains(markOf(ended))
                 || !rows.keys(kind + "/until/", untilKey(ended.endedAt().toEpochMilli()))
                         .take(1)
                         .isEmpty();
     }
 
     void add(Commit commit, Claim ended) {
-        commit.put(rows, key(ended.cid(), ended.id().id()), "");
+        add(commit, markOf(ended));
+    }
+
+    void add(Commit commit, String mark) {
+        commit.put(rows, mark, "");
     }
 
     /** Marks the claim of an entry, and all that ended before it. */

@@ -146,6 +146,15 @@ final class KindLedger implements OwnerSource {
         return ledger.horizon();
     }
 
+    LedgerTrash trash() {
+        return ledger.trash();
+    }
+
+    /** See {@link ClaimFollower#preview}. */
+    void previewChanges() {
+        review.ifBuilt().ifPresent(ClaimReview::previewChanges);
+    }
+
     Executors executors() {
         return executors;
     }

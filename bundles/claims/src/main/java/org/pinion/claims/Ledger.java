@@ -48,10 +48,16 @@ final class Ledger implements Claims, UsageSource, TrashReach {
     private final Map<String, KindLedger> kinds = new ConcurrentSkipListMap<>();
 
     private final Dormant<EndHorizon> horizon;
+    private final LedgerTrash trash;
 
     Ledger(Parts parts, Executors executors) {
         this.parts = parts;
         horizon = new Dormant<>(() -> new EndHorizon(parts, executors));
+        trash = new LedgerTrash(this, parts, executors.clock());
+    }
+
+    LedgerTrash trash() {
+        return trash;
     }
 
     EndHorizon horizon() {

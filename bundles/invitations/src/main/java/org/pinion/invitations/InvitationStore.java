@@ -82,8 +82,8 @@ final class InvitationStore {
             @Nullable PeerId usedBy,
             boolean joined,
             Set<String> secrets,
- Creator creator) {
- private String line() {
+            Creator creator) {
+        private String line() {
             return String.join(
                             " ",
                             id,
@@ -93,7 +93,7 @@ final class InvitationStore {
                             joined ? JOINED : NONE,
                             secrets.isEmpty() ? NONE : String.join(",", secrets))
                     + (creator.isOperator() ? "" : " " + creator.encode()) + "\n";
- }
+        }
 
         /** Nothing is known of the peer that used an invitation of 0.1.0, so it gets no retry. */
         private static Entry parse(String line, Set<String> current) {
@@ -109,8 +109,9 @@ final class InvitationStore {
                     NetworkSecret.ofHex(fields[1]),
                     Instant.parse(fields[2]),
                     usedBy,
-                    old ? usedBy != null : !fields[4].equals(NONE), secrets,
- fields.length == 7 ? Creator.decode(fields[6]) : Creator.OPERATOR);
+                    old ? usedBy != null : !fields[4].equals(NONE),
+                    secrets,
+                    fields.length == 7 ? Creator.decode(fields[6]) : Creator.OPERATOR);
         }
     }
 
@@ -181,8 +182,14 @@ final class InvitationStore {
             id = HexFormat.of().formatHex(random(ID_BYTES));
         } while (find(id).isPresent());
         Instant expires = clock.instant().plus(lifetime).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
-        Entry entry =
-                new Entry(id, NetworkSecret.of(random(NetworkSecret.BYTES)), creator.limit(expires), null, false, secretDigests(), creator);
+        Entry entry = new Entry(
+                id,
+                NetworkSecret.of(random(NetworkSecret.BYTES)),
+                creator.limit(expires),
+                null,
+                false,
+                secretDigests(),
+                creator);
         next.add(entry);
         save(next);
         return entry;
@@ -198,8 +205,8 @@ final class InvitationStore {
     synchronized Optional<Entry> use(String id, PeerId peer) {
         Optional<Entry> before = find(id);
         before.filter(this::isOpen)
-                .ifPresent(
-                        open -> replace(open, new Entry(id, open.key(), open.expires(), peer, false, open.secrets(), open.creator())));
+                .ifPresent(open -> replace(
+                        open, new Entry(id, open.key(), open.expires(), peer, false, open.secrets(), open.creator())));
         return before;
     }
 
@@ -208,7 +215,16 @@ final class InvitationStore {
         for (Entry entry : unexpired()) {
             PeerId peer = entry.usedBy();
             if (peer != null && !entry.joined() && hasJoined.test(peer)) {
-                replace(entry, new Entry(entry.id(), entry.key(), entry.expires(), peer, true, entry.secrets(), entry.creator()));
+                replace(
+                        entry,
+                        new Entry(
+                                entry.id(),
+                                entry.key(),
+                                entry.expires(),
+                                peer,
+                                true,
+                                entry.secrets(),
+                                entry.creator()));
             }
         }
     }

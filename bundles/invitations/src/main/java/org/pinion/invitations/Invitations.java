@@ -87,7 +87,8 @@ public final class Invitations implements EndpointProvider {
         server = new JoinServer(store, admission, host, events::publish, parts, executors);
         parts.provide(
                 CreatedCredentials.class,
-                revocation -> open().filter(entry -> entry.creator().revocations().contains(revocation))
+                revocation -> open().filter(
+                                entry -> entry.creator().revocations().contains(revocation))
                         .map(entry -> "invitation " + entry.id())
                         .toList());
     }
@@ -131,7 +132,10 @@ public final class Invitations implements EndpointProvider {
                                                 + "first peer that uses the invitation receives the cluster secret, so keep it "
                                                 + "private.")
                                 .shownAs("{invitation}"))
-                        .jsonOf((self, call) -> self.create(call.text(EXPIRE_IN), call.text("address"), self.creators.of(call.exchange().caller()))),
+                        .jsonOf((self, call) -> self.create(
+                                call.text(EXPIRE_IN),
+                                call.text("address"),
+                                self.creators.of(call.exchange().caller()))),
                 Endpoint.get("InvitationList", "/invitations", "Lists the open invitations of this peer")
                         .tag(TAG)
                         .response(Documents.lines(OpenInvitation.class))
@@ -220,7 +224,9 @@ public final class Invitations implements EndpointProvider {
                 "\n",
                 "Invitation " + entry.id() + " admits one peer until " + entry.expires()
                         + ". Keep it private: that peer gets full access."
- + (entry.creator().isOperator() ? "" : " " + entry.creator().hint("The invitation also")),
+                        + (entry.creator().isOperator()
+                                ? ""
+                                : " " + entry.creator().hint("The invitation also")),
                 reach,
                 "On the new machine, run:",
                 "  ipfs-cluster-service init --join INVITATION",
@@ -232,8 +238,7 @@ public final class Invitations implements EndpointProvider {
     }
 
     List<OpenInvitation> list() {
-        return open()
-                .map(entry -> new OpenInvitation(entry.id(), entry.expires()))
+        return open().map(entry -> new OpenInvitation(entry.id(), entry.expires()))
                 .toList();
     }
 

@@ -163,7 +163,8 @@ final class JoinServer implements HostListener, AutoCloseable {
         }
         Creator creator = store.find(id).map(Entry::creator).orElse(Creator.OPERATOR);
         if (!creator.isOperator()) {
-            // The revocation may have been made at another peer. A lost majority must not prevent a replacement from joining.
+            // The revocation may have been made at another peer. A lost majority must not prevent a replacement from
+            // joining.
             commits.catchUpIfPossible();
             if (creators.hasEnded(creator, clock.instant())) {
                 return new JoinResponse(Status.REFUSED, "the invitation has ended with the credential that created it");

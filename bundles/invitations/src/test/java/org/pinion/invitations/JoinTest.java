@@ -504,12 +504,17 @@ class JoinTest {
     void anInvitationEndsWithItsCreatorAlsoAfterARestart() throws IOException {
         InvitingPeer inviter = inviter();
         Instant expires = Instant.now().plusSeconds(600).truncatedTo(ChronoUnit.SECONDS);
-        NewInvitation ending = inviter.invitations.create("1h", "", new Creator("token a of b", List.of("token/1"), expires));
-        NewInvitation other = inviter.invitations.create("1h", "", new Creator("token c of b", List.of("token/2"), null));
+        NewInvitation ending =
+                inviter.invitations.create("1h", "", new Creator("token a of b", List.of("token/1"), expires));
+        NewInvitation other =
+                inviter.invitations.create("1h", "", new Creator("token c of b", List.of("token/2"), null));
         assertThat(ending.expires()).isEqualTo(expires);
         inviter.restart();
 
-        inviter.records.put(Users.REVOCATIONS_TABLE, "token/1", new byte[1]).toCompletableFuture().join();
+        inviter.records
+                .put(Users.REVOCATIONS_TABLE, "token/1", new byte[1])
+                .toCompletableFuture()
+                .join();
 
         assertRefused(ending.invitation(), "has ended with the credential that created it");
         assertThat(inviter.invitations.list()).map(OpenInvitation::id).containsExactly(other.id());
@@ -571,7 +576,8 @@ class JoinTest {
     void theLifetimeAndTheNumberOfInvitationsAreBounded() throws IOException {
         InvitingPeer inviter = inviter();
         for (String lifetime : List.of("0s", "-1h", "721h", "soon")) {
-            assertThatThrownBy(() -> inviter.invitations.create(lifetime, "", Creator.OPERATOR)).hasMessageContaining(lifetime);
+            assertThatThrownBy(() -> inviter.invitations.create(lifetime, "", Creator.OPERATOR))
+                    .hasMessageContaining(lifetime);
         }
         IntStream.range(0, InvitationStore.MAX_OPEN).forEach(i -> inviter.invite());
 
@@ -597,7 +603,9 @@ class JoinTest {
         InvitingPeer inviter = inviter();
         String port = inviter.host.addresses().get(0).value("tcp").orElseThrow();
 
-        join("new", inviter.invitations.create("1h", "localhost", Creator.OPERATOR).invitation());
+        join(
+                "new",
+                inviter.invitations.create("1h", "localhost", Creator.OPERATOR).invitation());
 
         assertThat(values("new", "cluster").texts("peer_addresses"))
                 .containsExactly("/dns/localhost/tcp/" + port + "/p2p/" + inviter.host.id());

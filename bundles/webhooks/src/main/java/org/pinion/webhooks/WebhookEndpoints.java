@@ -93,7 +93,11 @@ final class WebhookEndpoints {
                                 .alias("webhooks add")
                                 .example("{} ci https://ci.example.org/hooks/ipfs", "sends all events to that URL")
                                 .shownAs("{secret}"))
-                        .jsonOf((self, call) -> self.add(call.text("name"), call.text("url"), call.texts("event"), self.services.creators().of(call.exchange().caller()))),
+                        .jsonOf((self, call) -> self.add(
+                                call.text("name"),
+                                call.text("url"),
+                                call.texts("event"),
+                                self.services.creators().of(call.exchange().caller()))),
                 Endpoint.get("WebhookList", "/webhooks", "Lists the webhooks with their queues")
                         .tag(TAG)
                         .response(Documents.lines(Webhook.class))
@@ -183,7 +187,7 @@ final class WebhookEndpoints {
 
     synchronized NewWebhook add(String name, String url, List<String> events, Creator creator) {
         WebhookTarget target = WebhookTarget.create(name, url, events, services.nowMillis(), creator);
- if (services.targets().contains(name)) {
+        if (services.targets().contains(name)) {
             throw new HttpStatusException(409, "the " + target + " exists; choose another name, or remove it first");
         }
         if (services.rows().size() >= Webhooks.MAX_TARGETS) {
@@ -205,7 +209,7 @@ final class WebhookEndpoints {
                 Instant.ofEpochMilli(target.createdMillis()),
                 target.secret(),
                 storage + (creator.isOperator() ? "" : creator.hint("This webhook") + " ")
- + "Give the signing secret to the receiver; it is not shown again. Then run: ipfs-cluster-ctl webhooks test "
+                        + "Give the signing secret to the receiver; it is not shown again. Then run: ipfs-cluster-ctl webhooks test "
                         + name);
     }
 
@@ -302,8 +306,10 @@ final class WebhookEndpoints {
                 queue.queued(),
                 queue.watched(),
                 queue.dropped(),
-                services.hasEnded(target) ? target.explainEnded() : opened.map(one -> disabled ? DisabledTarget.explain(one) : queue.error())
-                        .orElseGet(target::explainLocked),
+                services.hasEnded(target)
+                        ? target.explainEnded()
+                        : opened.map(one -> disabled ? DisabledTarget.explain(one) : queue.error())
+                                .orElseGet(target::explainLocked),
                 disabled);
     }
 

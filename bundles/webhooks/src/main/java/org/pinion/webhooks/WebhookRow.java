@@ -31,8 +31,9 @@ import org.pinion.toolkit.table.Table;
  * {@code sealed} in place of the URL, and both sealed lines in base64 in place of the secret. Release 986b243 skips such a row, and keeps
  * its queue.
  */
-record WebhookRow(String name, String id, long createdMillis, List<String> events, String url, String secret, Creator creator) {
- static final Table<WebhookRow> TABLE = Table.of("webhooks", RowCodec.text(WebhookRow::encode, WebhookRow::decode))
+record WebhookRow(
+        String name, String id, long createdMillis, List<String> events, String url, String secret, Creator creator) {
+    static final Table<WebhookRow> TABLE = Table.of("webhooks", RowCodec.text(WebhookRow::encode, WebhookRow::decode))
             .holdingSealedValues()
             .skipUnreadable();
 
@@ -45,10 +46,11 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
                 target.createdMillis(),
                 target.events(),
                 target.url().toString(),
-                target.secret(), target.creator());
- }
+                target.secret(),
+                target.creator());
+    }
 
- static WebhookRow sealed(WebhookTarget target, Sealer sealer) {
+    static WebhookRow sealed(WebhookTarget target, Sealer sealer) {
         byte[] sealed =
                 sealer.seal(urlAndSecret(target).getBytes(StandardCharsets.UTF_8), context(target.name(), target.id()));
         return new WebhookRow(
@@ -57,7 +59,8 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
                 target.createdMillis(),
                 target.events(),
                 SEALED,
-                Base64.getEncoder().encodeToString(sealed), target.creator());
+                Base64.getEncoder().encodeToString(sealed),
+                target.creator());
     }
 
     /** The two lines that are sealed. */
@@ -95,7 +98,8 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
     }
 
     private WebhookTarget target(String plainUrl, String plainSecret) {
-        return new WebhookTarget(name, id, WebhookTarget.parseUrl(plainUrl), events, createdMillis, plainSecret, creator);
+        return new WebhookTarget(
+                name, id, WebhookTarget.parseUrl(plainUrl), events, createdMillis, plainSecret, creator);
     }
 
     /** What to do if {@link #open} is empty. */
@@ -106,12 +110,13 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
 
     /** What to do once its creator has ended. */
     String explainEnded() {
-        return "the " + this + " has ended with the " + creator.name() + ", and gets no events; remove it, and add it again if it is yours";
+        return "the " + this + " has ended with the " + creator.name()
+                + ", and gets no events; remove it, and add it again if it is yours";
     }
 
     private String encode() {
         return String.join("\n", id, Long.toString(createdMillis), String.join(",", events), url, secret)
- + (creator.isOperator() ? "" : "\n" + creator.encode());
+                + (creator.isOperator() ? "" : "\n" + creator.encode());
     }
 
     private static WebhookRow decode(String name, String text) {
@@ -120,8 +125,13 @@ record WebhookRow(String name, String id, long createdMillis, List<String> event
             throw new IllegalArgumentException("it has " + lines.length + " lines instead of 5");
         }
         WebhookRow row = new WebhookRow(
-                name, lines[0], Long.parseLong(lines[1]), List.of(lines[2].split(",", -1)), lines[3], lines[4],
- lines.length > 5 ? Creator.decode(lines[5]) : Creator.OPERATOR);
+                name,
+                lines[0],
+                Long.parseLong(lines[1]),
+                List.of(lines[2].split(",", -1)),
+                lines[3],
+                lines[4],
+                lines.length > 5 ? Creator.decode(lines[5]) : Creator.OPERATOR);
         row.open(null); // throws for a malformed row
         return row;
     }

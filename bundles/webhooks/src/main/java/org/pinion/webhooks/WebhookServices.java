@@ -51,7 +51,7 @@ record WebhookServices(
         Parts parts,
         WebhookClient client,
         Queries queries,
- Creators creators,
+        Creators creators,
         TableRows<WebhookRow> targets,
         TableRows<DisabledTarget> disabled) {
     /** Defines a job that runs in the lane. */

@@ -36,7 +36,8 @@ import org.pinion.toolkit.credential.Creator;
  * @param secret {@code whsec_} and the signing key in base64
  * @param creator with whom it ends
  */
-record WebhookTarget(String name, String id, URI url, List<String> events, long createdMillis, String secret, Creator creator) {
+record WebhookTarget(
+        String name, String id, URI url, List<String> events, long createdMillis, String secret, Creator creator) {
 
     private static final String SECRET_PREFIX = "whsec_";
     private static final String HMAC = "HmacSHA256";
@@ -72,7 +73,8 @@ record WebhookTarget(String name, String id, URI url, List<String> events, long 
                         ? EventType.texts()
                         : events.stream().distinct().toList(),
                 nowMillis,
-                SECRET_PREFIX + Base64.getEncoder().encodeToString(key), creator);
+                SECRET_PREFIX + Base64.getEncoder().encodeToString(key),
+                creator);
     }
 
     /** The errors do not repeat the URL, which may hold a credential. */

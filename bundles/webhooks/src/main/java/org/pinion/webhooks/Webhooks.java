@@ -158,7 +158,8 @@ final class Webhooks implements PinsetListener {
                 sealing.start();
             }
             if (hadTargets) {
-                List<WebhookRow> valid = rows.stream().filter(row -> !services.hasEnded(row)).toList();
+                List<WebhookRow> valid =
+                        rows.stream().filter(row -> !services.hasEnded(row)).toList();
                 expiryMillis = valid.stream()
                         .flatMap(row -> Stream.ofNullable(row.creator().expires()))
                         .map(Instant::toEpochMilli)
@@ -212,7 +213,8 @@ final class Webhooks implements PinsetListener {
             return Next.IDLE;
         }
         // A queue may belong to a row that this peer cannot read or decrypt.
-        int known = subscriptions.size() + (int) services.rows().stream().filter(services::hasEnded).count();
+        int known = subscriptions.size()
+                + (int) services.rows().stream().filter(services::hasEnded).count();
         if (services.targets().keys("").take(known + 1).size() == known) {
             Datastore store = services.require(Datastore.class);
             orphans(store).forEach(id -> MessageQueue.delete(store, id));

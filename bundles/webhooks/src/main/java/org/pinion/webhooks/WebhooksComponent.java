@@ -67,7 +67,7 @@ public final class WebhooksComponent {
                 parts,
                 client,
                 new Queries(parts),
- new Creators(parts),
+                new Creators(parts),
                 WebhookRow.TABLE.open(parts),
                 DisabledTarget.TABLE.open(parts));
         webhooks = new Webhooks(services);

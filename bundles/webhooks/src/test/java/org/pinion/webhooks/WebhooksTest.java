@@ -106,10 +106,14 @@ class WebhooksTest {
                 .add("ci", receiver.url(), List.of(), new Creator("token a of b", List.of("token/1"), expiry))
                 .secret();
         await("the subscription", () -> !peer.status().targets().isEmpty());
-        assertThat(peer.service(CreatedCredentials.class).orElseThrow().endingWith("token/1")).containsExactly("webhook ci");
+        assertThat(peer.service(CreatedCredentials.class).orElseThrow().endingWith("token/1"))
+                .containsExactly("webhook ci");
 
         if (!expires) {
-            cluster.records.put(Users.REVOCATIONS_TABLE, "token/1", new byte[1]).toCompletableFuture().join();
+            cluster.records
+                    .put(Users.REVOCATIONS_TABLE, "token/1", new byte[1])
+                    .toCompletableFuture()
+                    .join();
         }
 
         await("the end of the subscription", () -> peer.status().targets().isEmpty());
@@ -417,14 +421,16 @@ class WebhooksTest {
         WebhookEndpoints endpoints = cluster(1, LONG).peers.get(0).endpoints();
         for (String url :
                 List.of("ftp://127.0.0.1/", "/hook", "http://", "http://127.0.0.1:70000/", "http://127.0.0.1/a\nb")) {
-            assertThatThrownBy(() -> endpoints.add("other", url, List.of(), Creator.OPERATOR)).hasMessageStartingWith("the URL");
+            assertThatThrownBy(() -> endpoints.add("other", url, List.of(), Creator.OPERATOR))
+                    .hasMessageStartingWith("the URL");
         }
         assertThatThrownBy(() -> endpoints.add("other", "http://bob:hunter2@127.0.0.1/", List.of(), Creator.OPERATOR))
                 .hasMessageContaining("must not contain a user")
                 .hasMessageNotContaining("hunter2");
         assertThatThrownBy(() -> endpoints.add("a b", receiver.url(), List.of(), Creator.OPERATOR))
                 .hasMessageContaining("letters");
-        assertThatThrownBy(() -> endpoints.add("ci", receiver.url(), List.of(), Creator.OPERATOR)).hasMessageContaining("exists");
+        assertThatThrownBy(() -> endpoints.add("ci", receiver.url(), List.of(), Creator.OPERATOR))
+                .hasMessageContaining("exists");
 
         assertThat(receiver.secret).startsWith("whsec_");
         assertThat(endpoints.list().toString()).contains(receiver.url()).doesNotContain("whsec_");

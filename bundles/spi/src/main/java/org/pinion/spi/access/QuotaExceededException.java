@@ -35,7 +35,7 @@ public final class QuotaExceededException extends ClusterException {
         this.allowed = allowed;
     }
 
-    /** The limit that was reached: {@code bytes}, {@code pins} or {@code unfinished}. */
+    /** The limit that was reached: {@code bytes}, {@code pins}, {@code unfinished} or {@code trash}. */
     public String resource() {
         return resource;
     }

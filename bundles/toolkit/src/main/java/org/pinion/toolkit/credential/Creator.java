@@ -34,7 +34,9 @@ import org.pinion.json.document.DocumentField;
  * @see Creators
  */
 public record Creator(
-        String name, List<String> revocations, @DocumentField(optional = true) @Nullable Instant expires) {
+        String name,
+        List<String> revocations,
+        @DocumentField(optional = true) @Nullable Instant expires) {
     /** The operator, whose creations stay. */
     public static final Creator OPERATOR = new Creator("", List.of(), null);
 

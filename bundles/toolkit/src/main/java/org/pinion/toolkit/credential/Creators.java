@@ -63,7 +63,8 @@ public final class Creators {
         }
         CredentialTerms terms = CredentialTerms.of(caller).orElse(null);
         if (terms == null || !caller.attributes().containsKey(SelfService.TOKEN_ID)) {
-            CredentialOwner user = new CredentialOwner(caller.user(), users.get().generation(caller.user()), false);
+            CredentialOwner user =
+                    new CredentialOwner(caller.user(), users.get().generation(caller.user()), false);
             return new Creator("user " + caller.user(), List.of(user.removal().key()), null);
         }
         List<String> keys = terms.revocations().stream()
@@ -88,7 +89,8 @@ public final class Creators {
                 || creator.revocations().stream()
                         .anyMatch(key -> revocations.contains(key)
                                 || (received != null
-                                        && received.wasReceived(new CredentialTerms.Revocation(Users.REVOCATIONS_TABLE, key))));
+                                        && received.wasReceived(
+                                                new CredentialTerms.Revocation(Users.REVOCATIONS_TABLE, key))));
     }
 
     /** Calls a listener, which must not block, after each revocation that may have ended a creator. */

@@ -173,7 +173,6 @@ public final class Credentials<R> {
         if (!kind.format.table().equals(Users.REVOCATIONS_TABLE)) {
             writes.revocations().listen(key -> changed.run());
         }
-        
     }
 
     /**

@@ -39,6 +39,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.GuardFiles;
 import org.pinion.toolkit.internal.GuardMemory;
+import org.pinion.toolkit.internal.TrashQuota;
 
 /**
  * Asks all {@linkplain Guard guards} on behalf of an enforcement point; the strictest decides. While a guard that is in use is absent,
@@ -148,6 +149,18 @@ public final class Guards {
             }
         }
         admitted.run();
+    }
+
+    /** As {@link TrashQuota#requireRoomInTrash}. The operator, whose name is empty, has no quota. */
+    public void requireRoomInTrash(String user, Cid content) {
+        if (user.isEmpty()) {
+            return;
+        }
+        for (Guard guard : require(Guard.Aspect.ALLOWANCE, true)) {
+            if (guard instanceof TrashQuota quota) {
+                quota.requireRoomInTrash(user, content);
+            }
+        }
     }
 
     private static void requireRoom(String user, long bytes, ByteQuotas.Allowance quota) {

@@ -103,9 +103,10 @@ class BucketFaultsTest {
                 assertThat(refusal.out() + refusal.err()).contains("peer1", "--force");
                 assertThat(linkStatus(a, link)).isEqualTo(503);
                 assertThat(peers.status(0, revoked, "deleted")).isEqualTo(503);
-                a.ctl("--token", a.operatorToken(), "peers", "rm", "--force", c.id()).expectSuccess();
- }
- b.start();
+                a.ctl("--token", a.operatorToken(), "peers", "rm", "--force", c.id())
+                        .expectSuccess();
+            }
+            b.start();
             if (consensus.equals("raft")) {
                 a.awaitReady().ctl("peers", "rm", c.id()).expectSuccess();
             }

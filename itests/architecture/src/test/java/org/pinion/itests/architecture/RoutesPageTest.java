@@ -30,17 +30,18 @@ class RoutesPageTest {
     private static final String CHANGES_A_NAME = "manage; {declared} with a token for the name; own with self-service";
 
     /** The routes whose handlers refuse callers whom the declaration admits. Each text begins with the role that always suffices. */
-    private static final Map<String, String> NARROWED = Map.of(
-            "POST /token", "password",
-            "GET /names/{name}", NEEDS_THE_NAME,
-            "GET /names/{name}/versions", NEEDS_THE_NAME,
-            "DELETE /names/{name}", NEEDS_THE_NAME,
-            "POST /names/{name}/content", CHANGES_A_NAME,
-            "POST /names/{name}/rollback", CHANGES_A_NAME,
-            "POST /names/{name}/versions", CHANGES_A_NAME,
-            "POST /buckets/{name}", "{declared}; manage for the copies, and admin to allow public reading",
-            "POST /tokens", "admin; {declared} with self-service",
-            "POST /trash/restore", "manage; {declared} for own objects, or with self-service");
+    private static final Map<String, String> NARROWED = Map.ofEntries(
+            Map.entry("POST /token", "password"),
+            Map.entry("GET /names/{name}", NEEDS_THE_NAME),
+            Map.entry("GET /names/{name}/versions", NEEDS_THE_NAME),
+            Map.entry("DELETE /names/{name}", NEEDS_THE_NAME),
+            Map.entry("POST /names/{name}/content", CHANGES_A_NAME),
+            Map.entry("POST /names/{name}/rollback", CHANGES_A_NAME),
+            Map.entry("POST /names/{name}/versions", CHANGES_A_NAME),
+            Map.entry("POST /buckets/{name}", "{declared}; manage for the copies, and admin to allow public reading"),
+            Map.entry("POST /tokens", "admin; {declared} with self-service"),
+            Map.entry("POST /trash/restore", "manage; {declared} for own objects, or with self-service"),
+            Map.entry("DELETE /trash", "admin; {declared} for the own trash of a user with a quota"));
 
     @Test
     void theTableHasEveryDeclaredEndpoint() throws IOException {

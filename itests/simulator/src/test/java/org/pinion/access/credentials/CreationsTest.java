@@ -54,7 +54,9 @@ class CreationsTest {
 
     private SimulatedClient signIn(Map<?, ?> token) {
         SimulatedPeer peer = peers.peer(0);
-        return peer.as(peer.get(Authenticator.class).authenticate((String) token.get("token"), REQUEST).orElseThrow());
+        return peer.as(peer.get(Authenticator.class)
+                .authenticate((String) token.get("token"), REQUEST)
+                .orElseThrow());
     }
 
     /** The operator creates the token of root, which creates that of deputy, which creates one credential of each kind. */
@@ -70,18 +72,26 @@ class CreationsTest {
 
     private void createOneOfEach(SimulatedClient client) {
         created.clear();
-        Map<?, ?> token = make(client, "TokenCreate", "user=ada", "role=own", "name=t" + peers.cluster.now().toEpochMilli(), "expire-in=9000h");
+        Map<?, ?> token = make(
+                client,
+                "TokenCreate",
+                "user=ada",
+                "role=own",
+                "name=t" + peers.cluster.now().toEpochMilli(),
+                "expire-in=9000h");
         created.put(new Kind.Issued("", (String) token.get("token")), Kind.TOKEN);
         String key = (String) make(client, "AccessKeyCreate", "user=ada").get("id");
         created.put(new Kind.Issued(key, key), Kind.ACCESS_KEY);
-        String path = (String) make(client, "ShareCreate", "path=" + CredentialCluster.REPORT, "expire-in=7d").get("path");
+        String path = (String) make(client, "ShareCreate", "path=" + CredentialCluster.REPORT, "expire-in=7d")
+                .get("path");
         created.put(new Kind.Issued("", path.split("/", -1)[2]), Kind.LINK);
         assertAll("served");
     }
 
     private void assertAll(String outcome) {
         peers.pause();
-        created.forEach((issued, kind) -> assertThat(kind.use(peers.peer(1), issued)).as("%s", kind).startsWith(outcome));
+        created.forEach((issued, kind) ->
+                assertThat(kind.use(peers.peer(1), issued)).as("%s", kind).startsWith(outcome));
     }
 
     @ParameterizedTest
@@ -124,13 +134,16 @@ class CreationsTest {
 
         assertThatThrownBy(() -> second.call("TokenRevoke", "name=first"))
                 .hasMessageContainingAll("last token with the role admin", "--keep-created");
-        assertThatThrownBy(() -> second.call("UserRemove", "name=root")).hasMessageContaining("last token with the role admin");
-        assertThat(message(second, "TokenRevoke", "name=first", "keep-created=true")).contains("stays valid", "token second of deputy");
+        assertThatThrownBy(() -> second.call("UserRemove", "name=root"))
+                .hasMessageContaining("last token with the role admin");
+        assertThat(message(second, "TokenRevoke", "name=first", "keep-created=true"))
+                .contains("stays valid", "token second of deputy");
 
         assertAll("served");
         assertThat(operator.column("name", "TokenList")).contains("second").doesNotContain("first");
 
-        assertThat(message(operator, "TokenRevoke", "name=first")).contains("already revoked", "token second of deputy");
+        assertThat(message(operator, "TokenRevoke", "name=first"))
+                .contains("already revoked", "token second of deputy");
         assertAll("refused");
     }
 

@@ -114,7 +114,7 @@ class StartingPeerTest {
 
         last.operator().forceRemoval(peers.peer(0).id.toString());
         assertThat(Kind.TOKEN.use(last, token)).isEqualTo("served");
- assertThat(Kind.TOKEN.use(last, initial)).isEqualTo("served");
+        assertThat(Kind.TOKEN.use(last, initial)).isEqualTo("served");
     }
 
     @Test

@@ -384,7 +384,8 @@ class LinkClaimsTest {
                 "old",
                 now,
                 now.plus(Duration.ofDays(7)),
-                keys.current(), null);
+                keys.current(),
+                null);
         SimulatedCluster.await(
                 links.cluster.peer(0).get(ClusterRecords.class).put("links", row.id(), Documents.toJson(row)));
         return new Link(row.id(), LinkSecret.of(row, keys.open(row.key()).orElseThrow()), "");

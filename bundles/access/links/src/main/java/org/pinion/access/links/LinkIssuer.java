@@ -89,7 +89,9 @@ final class LinkIssuer {
                 grant.source().toString(),
                 grant.label(),
                 created,
-                expires, keyId, creator.isOperator() ? null : creator);
+                expires,
+                keyId,
+                creator.isOperator() ? null : creator);
         exchange.auditTarget(link.id() + " until " + expires + " " + link.source());
         add(link, now.later());
         return describe(link, key, claim(link, found), gateway);
@@ -111,7 +113,8 @@ final class LinkIssuer {
         String path = ShareLinks.PATH + LinkSecret.of(link, key) + "/" + UrlText.encode(link.label());
         String hint = "Anybody with this link can read " + ContentReferences.quote(link.label()) + " until " + keptUntil
                 + (keptUntil.isBefore(expires) ? ", when its pin expires" : "") + ". It is shown only once; \"share rm "
-                + link.id() + "\" revokes it." + (creator == null ? "" : " " + creator.hint("It also")) + "\n" + gateway.advice()
+                + link.id() + "\" revokes it." + (creator == null ? "" : " " + creator.hint("It also")) + "\n"
+                + gateway.advice()
                 + (gateway.url().isEmpty() ? " Put the address of a gateway of the cluster before this path." : "");
         return new NewShareLink(link.id(), gateway.url() + path, path, link.cid(), expires, hint.strip());
     }

@@ -45,14 +45,19 @@ record LinkRow(
         Instant created,
         Instant expires,
         String key,
- @DocumentField(optional = true) @Nullable Creator creator) {
+        @DocumentField(optional = true) @Nullable Creator creator) {
     /** An unreadable row grants nothing. */
     static final CredentialKind<LinkRow> KIND = CredentialKind.of(
             Table.of("links", RowCodec.json(LinkRow.class))
                     .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false))
                     .skipUnreadable(),
             "link-revocations",
-            link -> new Credential(link.id, link.owner, link.expires, null, link.creator == null ? List.of() : link.creator.revocations()));
+            link -> new Credential(
+                    link.id,
+                    link.owner,
+                    link.expires,
+                    null,
+                    link.creator == null ? List.of() : link.creator.revocations()));
 
     /** Empty for an operator. */
     String user() {
@@ -66,14 +71,17 @@ record LinkRow(
 
     /** The fields that the secret signs, which are all of them. Links that have been sent depend on this list. */
     List<String> signedFields() {
-        Stream<String> always = Stream.of(id,
+        Stream<String> always = Stream.of(
+                id,
                 user(),
                 owner == null ? "" : owner.generation() + (owner.added() ? "+" : ""),
                 cid.toString(),
                 source,
                 label,
                 Long.toString(created.getEpochSecond()),
-                Long.toString(expires.getEpochSecond()), key);
- return Stream.concat(always, Stream.ofNullable(creator).map(Creator::encode)).toList();
+                Long.toString(expires.getEpochSecond()),
+                key);
+        return Stream.concat(always, Stream.ofNullable(creator).map(Creator::encode))
+                .toList();
     }
 }

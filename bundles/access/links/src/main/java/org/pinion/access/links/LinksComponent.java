@@ -68,7 +68,9 @@ public final class LinksComponent implements ShareLinks, SealedValues, EndpointP
         parts.provide(LinkedContent.class, this);
         parts.provide(
                 CreatedCredentials.class,
-                revocation -> links.endingWith(revocation).stream().map(link -> "share link " + link.id()).toList());
+                revocation -> links.endingWith(revocation).stream()
+                        .map(link -> "share link " + link.id())
+                        .toList());
         Job review = Job.define("links.review", JobScope.ONE_PEER_PER_KEY, parts, executors)
                 .needs(links.rows().storage(), parts.of(Claims.class), parts.of(PinOwners.class))
                 .paced(20, Duration.ofMinutes(1))

@@ -41,7 +41,8 @@ class LinkRulesTest {
                 "a.txt",
                 Instant.ofEpochSecond(1_800_000_000),
                 Instant.ofEpochSecond(1_800_003_600),
-                "ffeeddccbbaa9988", null);
+                "ffeeddccbbaa9988",
+                null);
     }
 
     /** The value was computed independently, from the description in the bundle's README. */

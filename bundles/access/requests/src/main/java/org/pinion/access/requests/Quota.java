@@ -15,6 +15,7 @@ package org.pinion.access.requests;
 
 import java.nio.charset.StandardCharsets;
 import org.pinion.spi.access.QuotaExceededException;
+import org.pinion.toolkit.text.ReportTexts;
 
 /** The limits of a user. Each is a number, {@link #UNLIMITED} or {@link #DEFAULT}. */
 record Quota(long bytes, long pins, long unfinished) {
@@ -88,6 +89,25 @@ record Quota(long bytes, long pins, long unfinished) {
                     used + " of " + bytes + " allowed bytes are used"
                             + (isKnown ? ", and the content needs at least " + more + " more" : "")
                             + "; unpin something");
+        }
+    }
+
+    /** Whether a user's trash is so large that the user may write nothing new. */
+    boolean isFilledBy(long trashBytes) {
+        return bytes != UNLIMITED && trashBytes > 0 && trashBytes >= bytes;
+    }
+
+    void checkTrash(String user, long trashBytes) {
+        if (isFilledBy(trashBytes)) {
+            throw exceeded(
+                    user,
+                    "trash",
+                    trashBytes,
+                    bytes,
+                    "what " + user + " has deleted or replaced takes " + ReportTexts.size(trashBytes)
+                            + " in the trash, and the limit is " + ReportTexts.size(bytes)
+                            + "; give it up for good with \"ipfs-cluster-ctl trash empty --user " + user
+                            + "\", which needs the role own, or wait until it leaves the trash");
         }
     }
 

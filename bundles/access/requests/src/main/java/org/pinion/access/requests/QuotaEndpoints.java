@@ -81,6 +81,7 @@ final class QuotaEndpoints implements EndpointProvider {
                                 .example("{}", "shows how much each user has pinned")
                                 .terminalColumn("USER", "user")
                                 .terminalColumn("SIZE", "bytes:size")
+                                .terminalColumn("TRASH", "trash_bytes:size")
                                 .terminalColumn("MAX SIZE", "max_bytes:limit")
                                 .terminalColumn("PINS", "pins")
                                 .terminalColumn("MAX PINS", "max_pins:limit")
@@ -103,7 +104,9 @@ final class QuotaEndpoints implements EndpointProvider {
                         .tag(TAG)
                         .parameters(
                                 USER,
-                                limit("bytes", "The total size of the user's pins, such as 10GB"),
+                                limit(
+                                        "bytes",
+                                        "The total size of the user's pins, and as much again of their trash, such as 10GB"),
                                 limit("pins", "The number of the user's pins"),
                                 limit("unfinished", "The number of the user's pins without a complete copy"))
                         .response(Documents.json(QUOTA))
@@ -246,6 +249,7 @@ final class QuotaEndpoints implements EndpointProvider {
         Quota quota = quotas.of(user);
         boolean isDefault = user.equals(Quotas.EVERYBODY);
         Optional<ObjectCount> objects = isDefault ? Optional.empty() : quotas.objectsOf(user);
+        Optional<Long> trash = isDefault ? Optional.empty() : quotas.trashOf(user);
         return new org.pinion.json.model.requests.Quota(
                 user,
                 !quotas.own(user).equals(Quota.INHERITED),
@@ -257,13 +261,17 @@ final class QuotaEndpoints implements EndpointProvider {
                 quota.unfinished(),
                 (isDefault ? "* (default)" : user) + ": size "
                         + share(isDefault, usage.allBytes(), quota.bytes(), ReportTexts::size)
+                        + trash.filter(bytes -> bytes > 0)
+                                .map(bytes -> ", trash " + share(false, bytes, quota.bytes(), ReportTexts::size))
+                                .orElse("")
                         + ", pins " + share(isDefault, usage.pins(), quota.pins(), Long::toString)
                         + ", unfinished " + share(isDefault, usage.unfinished(), quota.unfinished(), Long::toString)
                         + objects.filter(count -> count.objects() > 0)
                                 .map(count -> ", objects " + count.objects())
                                 .orElse(""),
                 objects.map(ObjectCount::objects).orElse(null),
-                objects.map(ObjectCount::bytes).orElse(null));
+                objects.map(ObjectCount::bytes).orElse(null),
+                trash.orElse(null));
     }
 
     private static String share(boolean onlyLimit, long used, long limit, LongFunction<String> format) {

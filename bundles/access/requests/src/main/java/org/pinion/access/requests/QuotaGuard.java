@@ -15,11 +15,14 @@ package org.pinion.access.requests;
 
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guard;
 import org.pinion.toolkit.internal.GuardMemory;
+import org.pinion.toolkit.internal.TrashQuota;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
@@ -28,20 +31,20 @@ import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TableRows;
 
 /** The guard {@code quota}, which is in use while the cluster has any quota. Any thread. */
-final class QuotaGuard implements Guard, ByteQuotas {
+final class QuotaGuard implements Guard, ByteQuotas, TrashQuota {
     /** Only the keys matter, so an unreadable quota counts too. */
     private static final Table<String> QUOTAS = Table.of("quotas", RowCodec.TEXT);
 
-    private final ByteQuotas quotas;
+    private final Quotas quotas;
     private volatile Guard.Use use = Guard.Use.UNKNOWN;
     private volatile Runnable listener = () -> {};
 
-    private QuotaGuard(ByteQuotas quotas) {
+    private QuotaGuard(Quotas quotas) {
         this.quotas = quotas;
     }
 
     /** Provides the guard until the parts are closed. */
-    static void provide(ByteQuotas quotas, Parts parts, Executors executors) {
+    static void provide(Quotas quotas, Parts parts, Executors executors) {
         QuotaGuard guard = new QuotaGuard(quotas);
         TableRows<String> rows = QUOTAS.open(parts);
         Job job = Job.define("quotas.guard", JobScope.EVERY_PEER, parts, executors)
@@ -84,5 +87,10 @@ final class QuotaGuard implements Guard, ByteQuotas {
     @Override
     public void admit(String user, long bytes, Runnable write) {
         quotas.admit(user, bytes, write);
+    }
+
+    @Override
+    public void requireRoomInTrash(String user, @Nullable Cid content) {
+        quotas.requireRoomInTrash(user, quotas.of(user), content);
     }
 }

@@ -21,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.access.ByteQuotas;
@@ -31,6 +32,7 @@ import org.pinion.spi.names.VersionOwners;
 import org.pinion.spi.names.VersionReservations;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.UserTrash;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TableRows;
@@ -53,6 +55,7 @@ final class Quotas implements ByteQuotas {
     private final TableRows<Quota> limits;
     private final Part<VersionOwners> versions;
     private final Part<VersionReservations> reservations;
+    private final Part<UserTrash> trash;
     private final OwnVersions named;
     private final List<UsageSource> otherSources;
     private final RequestRows rows;
@@ -65,6 +68,7 @@ final class Quotas implements ByteQuotas {
         limits = TABLE.open(parts);
         versions = parts.of(VersionOwners.class);
         reservations = parts.of(VersionReservations.class);
+        trash = parts.of(UserTrash.class);
         this.named = named;
         otherSources = parts.all(UsageSource.class, () -> {});
         this.rows = rows;
@@ -192,6 +196,21 @@ final class Quotas implements ByteQuotas {
     private long committedBytes(String user, Quota quota) {
         indexer.refreshExactly();
         return reservedBytes(user, quota) + storedBytes(user);
+    }
+
+    /** As {@link TrashQuota#requireRoomInTrash}. Only a refusal waits for other peers, at which the user may have emptied the trash. */
+    void requireRoomInTrash(String user, Quota quota, @Nullable Cid content) {
+        if (quota.bytes() != Quota.UNLIMITED && quota.isFilledBy(trash.get().bytesOf(user))) {
+            long bytes = trash.get().currentBytesOf(user);
+            if (content == null || !trash.get().has(user, content)) {
+                of(user).checkTrash(user, bytes);
+            }
+        }
+    }
+
+    /** The bytes in a user's trash; empty while the ledger is not running. */
+    Optional<Long> trashOf(String user) {
+        return Optional.ofNullable(trash.now()).map(known -> known.bytesOf(user));
     }
 
     /** The objects that other bundles keep for a user; empty if none of them keeps objects. */

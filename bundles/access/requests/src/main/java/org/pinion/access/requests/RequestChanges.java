@@ -126,6 +126,7 @@ final class RequestChanges {
     PinMerger.Result pin(Caller caller, Wish wish, Function<String, Quota> quotaOf) {
         checkAllowed(caller, wish.pin().options());
         Cid cid = wish.pin().cid();
+        quotas.requireRoomInTrash(caller.user(), quotaOf.apply(caller.user()), cid);
         return pins.locked(cid, () -> {
             List<Request> own = records.of(cid, caller.user());
             List<Request> old = own.stream()
@@ -155,6 +156,7 @@ final class RequestChanges {
     Request create(Caller caller, Pin pin, @Nullable Request replaced) {
         checkAllowed(caller, pin.options());
         Cid cid = pin.cid();
+        quotas.requireRoomInTrash(caller.user(), quotas.of(caller.user()), cid);
         List<Request> old = replaced == null ? List.of() : List.of(replaced);
         List<Request> sameCid =
                 old.stream().filter(request -> request.cid().equals(cid)).toList();

@@ -168,6 +168,9 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
 
         @Override
         public void receive(int bytes) {
+            if (blocks == 0) {
+                quotas.requireRoomInTrash(caller.user(), quotas.of(caller.user()), null);
+            }
             if (blocks++ % BLOCKS_PER_LOOKUP == 0) {
                 lookUp();
             }

@@ -41,7 +41,8 @@ final class Creations {
         List<String> names = new ArrayList<>();
         store.tokens
                 .list("")
-                .filter(token -> !own.test(token) && store.endsWith(token, revocation) && store.tokens.isValid(token, now))
+                .filter(token ->
+                        !own.test(token) && store.endsWith(token, revocation) && store.tokens.isValid(token, now))
                 .forEach(token -> names.add(token.title()));
         Collections.sort(names);
         for (CreatedCredentials source : sources) {

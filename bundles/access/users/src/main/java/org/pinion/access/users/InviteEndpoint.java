@@ -120,7 +120,8 @@ default on port 9443 of all interfaces, with a self-signed certificate, saved as
             if (!store.wasAdded(account)) {
                 store.add(account, now);
             }
-            store.tokens.issue(Token.of(text, account, name, new Token.Grant(role, false, ""), now).limitedBy(null, null, creator));
+            store.tokens.issue(Token.of(text, account, name, new Token.Grant(role, false, ""), now)
+                    .limitedBy(null, null, creator));
         };
         if (remote.isPresent()) {
             issue.run();

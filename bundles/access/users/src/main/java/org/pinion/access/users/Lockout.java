@@ -74,7 +74,7 @@ final class Lockout {
             throw new HttpStatusException(
                     409,
                     "this would revoke the last token with the role admin; " + advice + "; --force revokes it"
- + " anyway, and the local shell of a peer can then create a new one");
+                            + " anyway, and the local shell of a peer can then create a new one");
         }
     }
 

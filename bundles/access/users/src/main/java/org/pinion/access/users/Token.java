@@ -73,12 +73,29 @@ record Token(
     static Token of(String text, Account account, String name, Grant grant, Instant now) {
         String hash = HexFormat.of().formatHex(TokenText.sha256(text));
         return new Token(
-                TokenText.id(text), account, name, grant, hash, now.truncatedTo(ChronoUnit.SECONDS), null, null, Creator.OPERATOR);
+                TokenText.id(text),
+                account,
+                name,
+                grant,
+                hash,
+                now.truncatedTo(ChronoUnit.SECONDS),
+                null,
+                null,
+                Creator.OPERATOR);
     }
 
     /** This token, valid only until a time, unless that is null, and until its creator ends. */
     Token limitedBy(@Nullable Instant expiry, @Nullable String parentId, Creator by) {
-        return new Token(id, account, name, grant, hash, created, expiry == null ? by.expires() : by.limit(expiry), parentId, by);
+        return new Token(
+                id,
+                account,
+                name,
+                grant,
+                hash,
+                created,
+                expiry == null ? by.expires() : by.limit(expiry),
+                parentId,
+                by);
     }
 
     Credential credential() {
@@ -87,7 +104,8 @@ record Token(
                 account.owner(),
                 expires,
                 parent,
-                Stream.concat(Stream.of(Creator.ONLY_ITSELF + id), creator.revocations().stream()).toList());
+                Stream.concat(Stream.of(Creator.ONLY_ITSELF + id), creator.revocations().stream())
+                        .toList());
     }
 
     /** Names it among the tokens of all users. */
@@ -120,8 +138,8 @@ record Token(
                 hash,
                 Instant.parse(fields.getOrDefault("created", "")),
                 expires == null ? null : Instant.parse(expires),
- parent,
- creator == null ? Creator.OPERATOR : Creator.decode(creator));
+                parent,
+                creator == null ? Creator.OPERATOR : Creator.decode(creator));
     }
 
     /** An earlier release would accept a derived token after its parent's revocation, so it must not find the hash. */
@@ -154,9 +172,9 @@ record Token(
             fields.put("parent", parent);
         }
         if (!creator.isOperator()) {
- fields.put("creator", creator.encode());
- }
- return RecordFields.encode(fields);
+            fields.put("creator", creator.encode());
+        }
+        return RecordFields.encode(fields);
     }
 
     boolean isExpired(Instant now) {

@@ -74,7 +74,13 @@ final class TokenEndpoints {
     private final Creations creations;
     private final InstantSource clock;
 
-    TokenEndpoints(UserStore store, Creations creations, LastUsesJob lastUses, BooleanSupplier inUse, Parts parts, InstantSource clock) {
+    TokenEndpoints(
+            UserStore store,
+            Creations creations,
+            LastUsesJob lastUses,
+            BooleanSupplier inUse,
+            Parts parts,
+            InstantSource clock) {
         this.store = store;
         this.lastUses = lastUses;
         this.creations = creations;
@@ -174,9 +180,11 @@ users with the role own create tokens too, which permit no more than the one in 
                                         ApiSchema.USER,
                                         "The token's owner, if several users have a token of that name"),
                                 Parameter.query(
- KEEP_CREATED, ApiSchema.BOOLEAN, "Leaves valid what the token has created; not for a token that may have leaked"),
- Lockout.FORCE,
- Confirmation.PARAMETER)
+                                        KEEP_CREATED,
+                                        ApiSchema.BOOLEAN,
+                                        "Leaves valid what the token has created; not for a token that may have leaked"),
+                                Lockout.FORCE,
+                                Confirmation.PARAMETER)
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("tokens rm", "name")
                                 .describedAs("""
@@ -185,7 +193,9 @@ users with the role own create tokens too, which permit no more than the one in 
                                         """)
                                 .alias("tokens revoke")
                                 .example("{} laptop", "revokes that token, and all that was created with it")
- .example("{} --keep-created initial", "revokes the initial token, but not the tokens that it has created")
+                                .example(
+                                        "{} --keep-created initial",
+                                        "revokes the initial token, but not the tokens that it has created")
                                 .shownAs("{message}"))
                         .jsonOf(TokenEndpoints::revoke));
     }
@@ -225,7 +235,7 @@ users with the role own create tokens too, which permit no more than the one in 
                 shown.publish(),
                 shown.state(),
                 shown.created(),
- token.expires(),
+                token.expires(),
                 null,
                 text,
                 hint);
@@ -342,7 +352,8 @@ users with the role own create tokens too, which permit no more than the one in 
         String revoked = revoked(token);
         String revocation = UserStore.revocationOf(token);
         String created = creations.endingWith(revocation, token::equals);
-        String keeping = "--" + KEEP_CREATED + " revokes only the " + token.title() + ", which is safe unless it has leaked";
+        String keeping =
+                "--" + KEEP_CREATED + " revokes only the " + token.title() + ", which is safe unless it has leaked";
         lockout.check(
                 call,
                 revocation,
@@ -350,7 +361,8 @@ users with the role own create tokens too, which permit no more than the one in 
                         ? Lockout.CREATE_ANOTHER
                         : "what a token has created ends with it, so " + Lockout.CREATE_ANOTHER + "; " + keeping);
         if (!created.isEmpty()) {
-            Confirmation.require(call, "What the " + token.title() + " has created ends with it:" + created + "\n" + keeping + ".");
+            Confirmation.require(
+                    call, "What the " + token.title() + " has created ends with it:" + created + "\n" + keeping + ".");
         }
         return store.tokens.revoke(token.id()).orElseThrow().message(revoked)
                 + (created.isEmpty() ? "" : "\nWhat it had created has ended with it:" + created);

@@ -75,8 +75,6 @@ record TokenParent(Token token) {
         return wanted == null ? latest : wanted;
     }
 
-    
-
     private static ClusterException forbidden(String message) {
         return new ClusterException(ErrorCode.FORBIDDEN, message);
     }

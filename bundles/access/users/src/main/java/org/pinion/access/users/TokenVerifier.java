@@ -153,10 +153,10 @@ final class TokenVerifier {
      */
     private Verified readInitial(Token token) {
         boolean revoked = !store.tokens.knowsRevocations()
-                    && store.tokens
-                            .find(token.id())
-                            .filter(FoundCredential::isRevoked)
-                            .isPresent();
+                && store.tokens
+                        .find(token.id())
+                        .filter(FoundCredential::isRevoked)
+                        .isPresent();
         return verified(
                 token,
                 revoked || !store.tokens.isStillValid(store.tokens.terms(token).attachTo(token.caller())));

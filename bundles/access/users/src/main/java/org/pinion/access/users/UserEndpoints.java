@@ -166,7 +166,8 @@ create further tokens, undo their unpins and publish names of their own.
         Account account = require(store, call.text("name"));
         String revocation = account.owner().removal().key();
         lockout.check(call, revocation, Lockout.CREATE_ANOTHER);
-        String created = creations.endingWith(revocation, token -> token.account().equals(account));
+        String created =
+                creations.endingWith(revocation, token -> token.account().equals(account));
         return new UserRemoval(store, content, created, clock).remove(call, account);
     }
 

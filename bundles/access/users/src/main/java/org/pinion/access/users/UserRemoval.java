@@ -73,7 +73,10 @@ record UserRemoval(UserStore store, UserContent content, String created, Instant
             return new RemovedUser(revoke(account), null, kept);
         }
         String listing = user + " keeps:" + lines(kept) + "\n";
-        confirm(call, account, listing + "Removing " + user
+        confirm(
+                call,
+                account,
+                listing + "Removing " + user
                         + " ends their share links, and leaves the rest under their name. --hand-over USER gives it to somebody else.");
         return new RemovedUser(listing + revoke(account), advice(user, kept), kept);
     }
@@ -125,8 +128,8 @@ record UserRemoval(UserStore store, UserContent content, String created, Instant
 
     private String revoke(Account account) {
         return store.remove(account, clock.instant())
-                .message("user " + account.user() + " was removed, and their tokens are revoked")
- + (created.isEmpty() ? "" : "\nWhat they had created has ended too:" + created);
+                        .message("user " + account.user() + " was removed, and their tokens are revoked")
+                + (created.isEmpty() ? "" : "\nWhat they had created has ended too:" + created);
     }
 
     private static String lines(List<KeptContent> kept) {

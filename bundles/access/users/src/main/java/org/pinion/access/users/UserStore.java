@@ -145,7 +145,8 @@ final class UserStore {
 
     /** Whether the record with a key in {@link Users#REVOCATIONS_TABLE} ends a token. */
     boolean endsWith(Token token, String revocation) {
-        return tokens.terms(token).revocations().stream().anyMatch(one -> one.key().equals(revocation));
+        return tokens.terms(token).revocations().stream()
+                .anyMatch(one -> one.key().equals(revocation));
     }
 
     Optional<Token> token(String id) {

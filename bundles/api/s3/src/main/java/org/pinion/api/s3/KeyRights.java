@@ -72,14 +72,17 @@ record KeyRights(Caller caller) {
             throw forbidden("only a token of this cluster can create access keys, and your credential ("
                     + caller.credential() + ") is not one; use a token, or ask an administrator");
         }
-        }
+    }
 
     private AccessKeys.@Nullable Parent parent(AccessKeys keys) {
         Creator creator = keys.creator(caller);
         return creator.isOperator()
                 ? null
                 : new AccessKeys.Parent(
-                        caller.attributes().getOrDefault(TOKEN_ID, ""), caller.credential(), creator.revocations(), creator.expires());
+                        caller.attributes().getOrDefault(TOKEN_ID, ""),
+                        caller.credential(),
+                        creator.revocations(),
+                        creator.expires());
     }
 
     private boolean isOwn(String user) {
@@ -90,8 +93,6 @@ record KeyRights(Caller caller) {
     private boolean isLimitedToBuckets() {
         return caller.attributes().containsKey(Buckets.ONLY);
     }
-
-    
 
     private boolean hasCreated(AccessKeys.Row row) {
         AccessKeys.Parent parent = row.parent();

@@ -122,7 +122,11 @@ record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
         Role role = Role.parse(call.text("role"));
         AccessKeys.Key key = new KeyRights(caller).create(keys, user, role, scopes);
         call.exchange().auditTarget(key.row().id() + " " + user);
-        return new Issued(key.row().id(), key.secret(), describeScope(user, role, buckets), keys.creator(caller).hint("This key"));
+        return new Issued(
+                key.row().id(),
+                key.secret(),
+                describeScope(user, role, buckets),
+                keys.creator(caller).hint("This key"));
     }
 
     private static String describeScope(String user, Role role, List<String> buckets) {

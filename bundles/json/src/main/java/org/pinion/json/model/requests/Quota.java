@@ -36,8 +36,42 @@ public record Quota(
         Long objects,
 
         @DocumentField(value = "The sum of their lengths", optional = true) @Nullable
-        Long objectBytes)
+        Long objectBytes,
+
+        @DocumentField(
+                value = "What the user has deleted or replaced, and the trash still has; max_bytes limits it too",
+                optional = true)
+        @Nullable
+        Long trashBytes)
         implements Document {
+    /** The same without the trash. */
+    public Quota(
+            String user,
+            boolean ownQuota,
+            long bytes,
+            long maxBytes,
+            long pins,
+            long maxPins,
+            long unfinished,
+            long maxUnfinished,
+            String message,
+            @Nullable Long objects,
+            @Nullable Long objectBytes) {
+        this(
+                user,
+                ownQuota,
+                bytes,
+                maxBytes,
+                pins,
+                maxPins,
+                unfinished,
+                maxUnfinished,
+                message,
+                objects,
+                objectBytes,
+                null);
+    }
+
     /** The same without objects. */
     public Quota(
             String user,

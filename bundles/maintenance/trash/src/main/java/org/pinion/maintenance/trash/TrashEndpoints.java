@@ -34,6 +34,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.ClusterConfig;
@@ -180,17 +181,23 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                                 "/trash",
                                 "Removes pins from the trash of every peer for good; all if none is named")
                         .tag("trash")
-                        .permission(Permission.ADMIN)
+                        .permission(Permission.WRITE)
+                        .callerScoped()
                         .parameters(PINS)
                         .parameters(OWNER)
                         .response(Documents.lines(TrashEmptyResult.class))
                         .command(EndpointCommand.of("trash empty", "pin")
                                 .describedAs("""
+                                        Administrators empty anything, and users who have a quota on bytes their own trash. That, and --user without a name, \
+                                        spares content that somebody else has in the trash too.
                                         The next garbage collection frees the space. Emptying sharded content also removes the shards that it \
                                         shares with other content in the trash.
                                         A key is erased with its overwritten content and the parts of its uploads. If a peer does not respond, or anything still has the bytes, the last lines name it and the command fails.
                                         """)
                                 .example("{} thesis", "gives up that pin, so that its space can be freed")
+                                .example(
+                                        "{} --user alice",
+                                        "gives up all that alice has in the trash, so that she can write again")
                                 .shownAs("{message}"))
                         .jsonOf(TrashEndpoints::empty));
     }
@@ -387,11 +394,19 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                     ErrorCode.FORBIDDEN, "this peer is in follower mode; empty the trash at a trusted peer");
         }
         List<String> arguments = call.texts("pin");
+        boolean namesOnlyUser = arguments.isEmpty()
+                && !call.text("user").isEmpty()
+                && call.text("kind").isEmpty();
         if (arguments.isEmpty()
+                && !namesOnlyUser
                 && OWNER.stream().anyMatch(one -> !List.of("", "false").contains(call.text(one.name())))) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
-                    "--user, --operator and --kind only choose among named things; give \"*\" for all of them");
+                    "--operator and --kind only choose among named things; give \"*\" for all of them");
+        }
+        Caller caller = call.exchange().caller();
+        if (namesOnlyUser || !caller.role().includes(Role.ADMIN)) {
+            return emptyOwn(call, namesOnlyUser ? call.text("user") : caller.user());
         }
         TrashScope scope = scope(call, true, new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, "", false));
         ClusterTrash cluster = scope.cluster();
@@ -400,6 +415,17 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                 ? erasure.eraseAll()
                 : erasure.erase(selection(scope, call).resolve(arguments, true));
         return emptied(cluster, released, erasure.kept());
+    }
+
+    private Cursor<TrashEmptyResult> emptyOwn(EndpointCall call, String user) {
+        Caller caller = call.exchange().caller();
+        UserErasure.checkAllowed(caller, user, parts);
+        List<String> arguments = call.texts("pin");
+        TrashScope scope = scope(call, arguments.isEmpty(), new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, "", false));
+        TrashedShards shards = new TrashedShards(scope.cluster(), part(PinState.class), copies);
+        List<TrashSelection.Target> targets =
+                arguments.isEmpty() ? List.of() : selection(scope, call).resolve(arguments, true);
+        return emptied(scope.cluster(), new UserErasure(user, shards, parts).erase(targets), List.of());
     }
 
     private static Cursor<TrashEmptyResult> emptied(

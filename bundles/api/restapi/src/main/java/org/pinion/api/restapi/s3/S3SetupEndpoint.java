@@ -76,7 +76,8 @@ record S3SetupEndpoint(Supplier<S3Setup> setup, Parts parts) {
         String settings = call.flag("rclone")
                 ? rclone(key, endpoint.url())
                 : key.variables() + "\nAWS_ENDPOINT_URL=" + endpoint.url() + "\nAWS_REGION=us-east-1";
-        String comments = Stream.concat(Stream.of(key.scope(), key.lifetime()).filter(note -> !note.isEmpty()), notes.stream())
+        String comments = Stream.concat(
+                        Stream.of(key.scope(), key.lifetime()).filter(note -> !note.isEmpty()), notes.stream())
                 .map(note -> "\n# " + note.replaceAll("\\s+", " "))
                 .collect(Collectors.joining());
         return new NewAccessKey(

@@ -50,6 +50,7 @@ final class QuotaCheck {
         executors = services.executors();
         name = request.name();
         attempt = request.attempt();
+        quota.requireRoomInTrash(attempt);
         budget(store.get(name)).ifPresent(budget -> budget.check(1));
     }
 

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.spi.Pin;
@@ -97,6 +98,10 @@ public final class VersionQuota {
                     .sum();
             return new Budget(owner, Math.max(0, allowance.usedBytes() - releasedBytes), allowance.allowedBytes());
         });
+    }
+
+    void requireRoomInTrash(PublishAttempt attempt) {
+        guards.requireRoomInTrash(attempt.owner(), attempt.cid());
     }
 
     /** The histories in all namespaces that can count against a user's quota, as the records have them now. */

@@ -1,0 +1,227 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.claims;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.RecordCommit;
+import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.claim.ClaimSelector;
+import org.pinion.toolkit.claim.UndoRules;
+import org.pinion.toolkit.internal.ClaimHistory;
+import org.pinion.toolkit.internal.UserTrash;
+import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.table.Commits;
+
+/**
+ * Decides which ended claims count as their users' trash. Thread-safe; blocks.
+ *
+ * @spec bundles/claims/README.md "A user's trash"
+ */
+final class LedgerTrash implements UserTrash {
+    /** An end that a wrong clock has dated later than this would count long after its content has left the trash. */
+    private static final Duration MAX_CLOCK_LEAD = Duration.ofDays(1);
+
+    private final Ledger ledger;
+    private final Parts parts;
+    private final InstantSource clock;
+    private final Dormant<TrashCharges> charges;
+
+    LedgerTrash(Ledger ledger, Parts parts, InstantSource clock) {
+        this.ledger = ledger;
+        this.parts = parts;
+        this.clock = clock;
+        charges = new Dormant<>(() -> new TrashCharges(parts));
+    }
+
+    private List<KindLedger> kinds() {
+        return ledger.kinds().stream()
+                .filter(kind -> kind.rules().undo().isPresent())
+                .toList();
+    }
+
+    /** The earliest end whose content is still in the trash, in milliseconds. */
+    private long oldestMillis() {
+        Duration reach = ledger.horizon().reach(Duration.ZERO);
+        return reach.isZero() ? Long.MAX_VALUE : clock.millis() - reach.toMillis();
+    }
+
+    private long latestMillis() {
+        return clock.millis() + MAX_CLOCK_LEAD.toMillis();
+    }
+
+    /** Applies the current state of some claims. It is safe to repeat. */
+    void update(KindLedger kind, List<Claim> claims) {
+        for (Claim claim : claims) {
+            if (!claim.user().isEmpty()) {
+                kind.rules().undo().ifPresent(rules -> update(kind, rules, claim));
+            }
+        }
+    }
+
+    private void update(KindLedger kind, UndoRules rules, Claim claim) {
+        Optional<TrashCharges.Charge> known = charges.get().find(claim.user(), claim.cid());
+        if (claim.isLive()) {
+            known.filter(charge -> claim.type() == Claim.Type.CONTENT).ifPresent(charges.get()::remove);
+            return;
+        }
+        long ended = claim.endedAt().toEpochMilli();
+        if (known.isPresent() && known.get().ended() >= ended) {
+            // A scan of the tables comes here in place of the erasure's own change.
+            known.filter(charge -> charge.mark().equals(kind.erasures().markOf(claim))
+                            && kind.erasures().covers(claim))
+                    .ifPresent(charges.get()::remove);
+        } else if (claim.bytes() > 0
+                && ended >= oldestMillis()
+                && ended < latestMillis()
+                && !kind.erasures().covers(claim)
+                && (claim.type() == Claim.Type.INTERNAL || rules.standing(claim) != UndoRules.Standing.OBSOLETE)
+                && !keeps(claim.user(), claim.cid())) {
+            charges.get()
+                    .add(new TrashCharges.Charge(
+                            kind.name(),
+                            claim.user(),
+                            claim.cid(),
+                            claim.bytes(),
+                            ended,
+                            kind.erasures().markOf(claim)));
+        }
+    }
+
+    private boolean keeps(String user, Cid cid) {
+        return kinds().stream()
+                .map(KindLedger::records)
+                .filter(records -> records.mayOwn(cid))
+                .flatMap(records -> records.owners(cid).stream()
+                        .flatMap(owner -> records.find(cid, owner.id().id()).stream()))
+                .anyMatch(claim -> claim.isLive()
+                        && claim.type() == Claim.Type.CONTENT
+                        && claim.user().equals(user));
+    }
+
+    /** Applies a record of {@link Erasures} that exists. */
+    void erased(KindLedger kind, String mark) {
+        OptionalLong until = kind.erasures().untilOf(mark);
+        if (until.isPresent()) {
+            charges.get()
+                    .ended(0, until.getAsLong() + 1)
+                    .filter(charge -> charge.kind().equals(kind.name()))
+                    .forEach(charges.get()::remove);
+        } else {
+            charges.get().withMark(mark).ifPresent(charges.get()::remove);
+        }
+    }
+
+    /** Stops counting what has left the trash. */
+    void expire() {
+        if (ledger.horizon().allowsPruning()) {
+            charges.get().ended(0, oldestMillis()).forEach(charges.get()::remove);
+            charges.get().ended(latestMillis(), Long.MAX_VALUE).forEach(charges.get()::remove);
+        }
+    }
+
+    @Override
+    public long bytesOf(String user) {
+        kinds().forEach(KindLedger::previewChanges);
+        return charges.get().bytesOf(user);
+    }
+
+    @Override
+    public long currentBytesOf(String user) {
+        var unused = catchUp();
+        expire();
+        return charges.get().bytesOf(user);
+    }
+
+    /** Returns the indexes of the kinds that are in use. */
+    private Map<KindLedger, EndIndex> catchUp() {
+        new Commits(parts).catchUpIfPossible();
+        return indexes();
+    }
+
+    private Map<KindLedger, EndIndex> indexes() {
+        Map<KindLedger, EndIndex> indexes = new LinkedHashMap<>();
+        kinds().stream()
+                .filter(kind -> kind.isReadable() && kind.hasRecords())
+                .forEach(kind -> indexes.put(kind, kind.index()));
+        return indexes;
+    }
+
+    @Override
+    public boolean has(String user, Cid content) {
+        return keeps(user, content) || isInTrash(indexes(), content, user::equals);
+    }
+
+    private boolean isInTrash(Map<KindLedger, EndIndex> indexes, Cid cid, Predicate<String> users) {
+        long oldest = oldestMillis();
+        return indexes.entrySet().stream()
+                .anyMatch(kind -> !kind.getValue()
+                        .claims(kind.getValue()
+                                .withCid(cid)
+                                .filter(entry -> entry.listed() && entry.ended() >= oldest && users.test(entry.user())))
+                        .filter(claim -> !kind.getKey().erasures().covers(claim))
+                        .take(1)
+                        .isEmpty());
+    }
+
+    @Override
+    public void erase(String user, ClaimHistory.@Nullable Selection selection, Consumer<Cid> unwanted) {
+        Map<KindLedger, EndIndex> indexes = catchUp();
+        Consumer<Cid> release = cid -> {
+            if (kinds().stream().allMatch(kind -> kind.owners(cid).isEmpty())
+                    && !isInTrash(indexes, cid, other -> !other.equals(user))) {
+                unwanted.accept(cid);
+            }
+        };
+        CommitBatch marks = new CommitBatch(parts, RecordCommit.Durability.MAJORITY_IF_REACHABLE);
+        for (KindLedger kind : indexes.keySet()) {
+            ClaimHistory.Selection claims = selection != null
+                    ? selection
+                    : new ClaimHistory.Selection(
+                            Set.of(kind.name()), ClaimSelector.allOf(user), null, oldestMillis(), Long.MAX_VALUE, "");
+            if (claims.kinds().contains(kind.name())) {
+                KindHistory history = kind.history();
+                history.all(claims).filter(claim -> claim.user().equals(user)).forEach(claim -> {
+                    marks.add(commit -> kind.erasures().add(commit, claim));
+                    Stream.of(claim.cid())
+                            .filter(cid -> claim.type() != Claim.Type.EMPTY)
+                            .forEach(release);
+                    history.rules().remains(claim).parts().forEach(release);
+                });
+            }
+        }
+        marks.flush();
+        if (selection == null) {
+            // What is left has no label, such as the parts of an aborted upload.
+            var unused = indexes();
+            charges.get().of(user).forEach(charge -> {
+                marks.add(commit -> ledger.require(charge.kind()).erasures().add(commit, charge.mark()));
+                release.accept(charge.cid());
+            });
+            marks.flush();
+        }
+    }
+}
