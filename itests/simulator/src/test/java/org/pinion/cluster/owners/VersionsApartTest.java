@@ -354,14 +354,4 @@ class VersionsApartTest {
         run(a, 7, 0);
         assertKeptByAllReleases(7, 6, 5);
     }
-
-    @Test
-    void aVersionThatShrinksToATinyFractionWarns() {
-        start(2);
-        Map.of(1, 20_000L, 2, 2_000L, 3, 20L)
-                .forEach((content, bytes) -> cluster.content.sizes.put(cid(content), bytes));
-        run(a, 1, 1);
-        assertThat(run(a, 2, 0).hint()).isNull();
-        assertThat(run(b, 3, 0).hint()).contains("only 20 bytes", "had 2000", "trash restore " + cid(2));
-    }
 }

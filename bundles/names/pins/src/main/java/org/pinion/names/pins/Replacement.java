@@ -282,7 +282,9 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
                     .withPolicy(policy)
                     .withDetails(new VersionDetails(history.nextNumber(), NameOptions.OFF, copies))
                     .withNotes(new VersionNotes(bytes, isIncomplete(attempt.cid(), history), null, null));
-            NameStore.Appended appended = module.store().append(name.key(), version, attempt);
+            NameStore.Appended appended = options.allowsEmpty()
+                    ? module.store().appendUnchecked(name.key(), version, attempt)
+                    : module.store().append(name.key(), version, attempt);
             List<Cid> kept = history().kept();
             released = earlier.stream().filter(cid -> !kept.contains(cid)).toList();
             return appended;

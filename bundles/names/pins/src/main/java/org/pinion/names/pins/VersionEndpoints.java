@@ -133,7 +133,9 @@ final class VersionEndpoints implements EndpointProvider {
                                 ApiSchema.INTEGER.with("minimum", 1).with("maximum", VersionPolicy.MAX_KEEP),
                                 "How many versions stay pinned, including the live one"),
                         Parameter.query(
-                                "allow-empty", ApiSchema.BOOLEAN, "Let an empty file or folder replace other content"),
+                                "allow-empty",
+                                ApiSchema.BOOLEAN,
+                                "Let empty or much smaller content release the last good version"),
                         WAIT)
                 .response(Documents.lines(PublishProgress.class))
                 .command(EndpointCommand.of("versions add", "name", "cid")

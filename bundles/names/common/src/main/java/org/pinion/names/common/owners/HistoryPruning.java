@@ -138,9 +138,10 @@ public final class HistoryPruning {
         return obsolete;
     }
 
-    /** Released versions hold places, and the complete version that incomplete ones have spared must not lose its own. */
+    /** Released versions hold places, and the version that incomplete or shrunk ones have spared must not lose its own. */
     private static int roomAboveSpared(VersionHistory history) {
-        int incomplete = ReleasePlan.newestComplete(history.keptVersions());
+        int incomplete =
+                Math.max(ReleasePlan.newestSound(history.keptVersions()), ReleasePlan.lastGood(history.keptVersions()));
         return incomplete > 0 ? Math.max(1, ReleasePlan.MAX_BETWEEN - incomplete) : Integer.MAX_VALUE;
     }
 

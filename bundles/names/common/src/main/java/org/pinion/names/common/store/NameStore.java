@@ -28,6 +28,7 @@ import org.pinion.common.Waits;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -71,6 +72,7 @@ public final class NameStore {
     private final TableRows<NameRow> rows;
     private final TableView<NameRow> view;
     private final Commits commits;
+    private final ShrunkContent shrunk;
     private final Part<RecordQuorum> quorum;
 
     private final NavigableMap<String, VersionHistory> histories = new ConcurrentSkipListMap<>();
@@ -97,6 +99,7 @@ public final class NameStore {
         rows = namespace.table().open(parts);
         view = rows.view(executors, MAX_ROWS);
         commits = new Commits(parts);
+        shrunk = new ShrunkContent(parts.of(PinSizes.class));
         quorum = parts.of(RecordQuorum.class);
     }
 
@@ -317,12 +320,13 @@ public final class NameStore {
     }
 
     /** Writes the version that an attempt has become, and releases older ones, at a majority if one responds. */
-    public Appended append(String name, NameVersion version, PublishAttempt attempt) {
-        ReleasePlan plan = get(name)
-                .plan(
-                        version.cid(),
-                        version.policy().keptCount(),
-                        version.notes().isIncomplete());
+    public Appended append(String name, NameVersion next, PublishAttempt attempt) {
+        return appendUnchecked(name, shrunk.marked(next, get(name)), attempt);
+    }
+
+    /** As {@link #append}, for content that is good whatever its size is. */
+    public Appended appendUnchecked(String name, NameVersion version, PublishAttempt attempt) {
+        ReleasePlan plan = get(name).plan(version.cid(), version.policy().keptCount(), version.notes());
         plan.checkSparesComplete();
         NameChanges changes = add(name);
         plan.rows(version).forEach(changes::put);

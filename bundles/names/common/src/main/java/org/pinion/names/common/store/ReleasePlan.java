@@ -15,6 +15,7 @@ package org.pinion.names.common.store;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -23,8 +24,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.HttpStatusException;
 
 /**
- * Decides which versions a switch releases. Removed versions do not count, and an incomplete version spares the newest complete one. The
- * result is stored as a limit and as ends, so that every release derives the same versions from the rows. Immutable.
+ * Decides which versions a switch releases. Removed versions do not count, an incomplete or shrunk version spares the newest complete one,
+ * and a shrunk version also the last good one. The result is stored as a limit and as ends, so that every release derives the same versions from the rows. Immutable.
  *
  * @spec bundles/names/common/README.md "Which versions stay"
  */
@@ -43,29 +44,47 @@ public final class ReleasePlan {
      *
      * @param latest the versions that hold a place, newest first
      */
-    ReleasePlan(List<NameVersion> latest, Set<String> ended, @Nullable Cid next, int keep, boolean isIncomplete) {
+    ReleasePlan(List<NameVersion> latest, Set<String> ended, @Nullable Cid next, int keep, VersionNotes notes) {
         others = latest.stream()
                 .filter(version -> next == null || !version.cid().equals(next))
                 .toList();
         List<NameVersion> kept =
                 others.stream().filter(version -> !ended.contains(version.id())).toList();
-        int complete = isIncomplete ? newestComplete(kept) : -1;
+        int good = notes.isShrunk() ? lastGood(kept) : -1;
+        int complete = Math.max(good, notes.isComplete() ? -1 : newestSound(kept));
         for (int i = 0; i < kept.size(); i++) {
-            boolean stays = i == complete || (i < keep - 1 && (i < MAX_BETWEEN || i > complete));
+            boolean stays = i == good || i == complete || (i < keep - 1 && (i < MAX_BETWEEN || i > complete));
             (stays ? staying : released).add(kept.get(i));
         }
         spared = complete < 0 ? null : kept.get(complete);
         int needed = staying.isEmpty() ? 1 : placesFor(staying.get(staying.size() - 1));
         // The limit of an incomplete version displaces nothing, because this peer may not know the newest complete one.
-        limit = isIncomplete ? VersionPolicy.MAX_KEEP : Math.min(VersionPolicy.MAX_KEEP, Math.max(keep, needed));
+        limit = notes.isComplete() ? Math.min(VersionPolicy.MAX_KEEP, Math.max(keep, needed)) : VersionPolicy.MAX_KEEP;
     }
 
-    /** The index of the newest complete version; -1 if there is none. */
+    /** The index of the live version if it lacks no files, and else that of the complete one which it spares; -1 if there is none. */
     public static int newestComplete(List<NameVersion> newestFirst) {
+        return newestFirst.isEmpty() || newestFirst.get(0).notes().isIncomplete() ? newestSound(newestFirst) : 0;
+    }
+
+    /** The index of the newest version that is complete and has not shrunk; -1 if there is none. */
+    public static int newestSound(List<NameVersion> newestFirst) {
         return IntStream.range(0, newestFirst.size())
-                .filter(i -> !newestFirst.get(i).notes().isIncomplete())
+                .filter(i -> newestFirst.get(i).notes().isComplete())
                 .findFirst()
                 .orElse(-1);
+    }
+
+    /** The index of the newest version that has not shrunk. Once a user has removed that, the largest takes its place. -1 if there is none. */
+    public static int lastGood(List<NameVersion> newestFirst) {
+        return IntStream.range(0, newestFirst.size())
+                .filter(i -> !newestFirst.get(i).notes().isShrunk())
+                .findFirst()
+                .orElseGet(() -> IntStream.range(0, newestFirst.size())
+                        .boxed()
+                        .max(Comparator.comparingLong(
+                                i -> newestFirst.get(i).notes().bytes()))
+                        .orElse(-1));
     }
 
     private int placesFor(NameVersion version) {
@@ -82,7 +101,8 @@ public final class ReleasePlan {
         if (spared != null && placesFor(spared) > limit) {
             throw new HttpStatusException(
                     409,
-                    "this version is incomplete, and would displace the newest complete one, " + spared.cid()
+                    "this version is incomplete or has shrunk, and would displace the newest complete one, "
+                            + spared.cid()
                             + ", because " + (limit - 1) + " versions have followed that; add a complete version,"
                             + " or try again when all members are online and have pruned the history");
         }

@@ -254,7 +254,11 @@ public final class VersionHistory {
 
     /** What a switch releases. {@code next} is null while the new content is unknown. */
     public ReleasePlan plan(@Nullable Cid next, int keep, boolean isIncomplete) {
-        return new ReleasePlan(latestVersions, ends.keySet(), next, keep, isIncomplete);
+        return plan(next, keep, new VersionNotes(-1, isIncomplete, null, null));
+    }
+
+    ReleasePlan plan(@Nullable Cid next, int keep, VersionNotes notes) {
+        return new ReleasePlan(latestVersions, ends.keySet(), next, keep, notes);
     }
 
     /** When newer versions displaced a version, or one of them got its content; empty if neither has happened. */

@@ -49,7 +49,7 @@ final class VersionReplay {
                                 ends.keySet(),
                                 version.cid(),
                                 version.policy().keep(),
-                                version.notes().isIncomplete()));
+                                version.notes()));
             }
             add(version);
         }

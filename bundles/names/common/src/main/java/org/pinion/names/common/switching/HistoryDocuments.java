@@ -69,6 +69,9 @@ public final class HistoryDocuments {
         if (version.notes().isIncomplete()) {
             notes.add("incomplete");
         }
+        if (version.notes().isShrunk()) {
+            notes.add("shrunk");
+        }
         if (version.origin() != version.sequence()) {
             notes.add("restores " + label(history, version.origin()));
         }

@@ -13,8 +13,10 @@
  */
 package org.pinion.names.common.switching;
 
+import java.util.List;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
+import org.pinion.names.common.store.ReleasePlan;
 import org.pinion.names.common.store.VersionDetails;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.common.store.VersionPolicy;
@@ -23,26 +25,24 @@ import org.pinion.spi.stored.StorageStatus;
 
 /** What the client of a switch has to know although it has succeeded. Pure. */
 final class SwitchWarnings {
-    /** A version is tiny if the one before was more than this many times as large. */
-    private static final int SHRINK_FACTOR = 10;
-
-    /** Smaller content, such as a status line, can vary by any factor. */
-    private static final long MIN_COMPARED_BYTES = 1000;
-
     private SwitchWarnings() {}
 
-    /** Empty unless new content has a tiny fraction of the size of the version before, as the output of a failed command has. */
+    /** Says which version stays, and how to go on; empty unless the new version has shrunk. */
     static String shrunk(NameVersion version, NameVersion previous, long previousBytes, VersionHistory after) {
-        long bytes = version.notes().bytes();
-        boolean isRollback = version.origin() != version.sequence();
-        if (isRollback || bytes < 0 || previousBytes < MIN_COMPARED_BYTES || bytes >= previousBytes / SHRINK_FACTOR) {
+        List<NameVersion> kept = after.keptVersions();
+        if (!version.notes().isShrunk() || kept.isEmpty()) {
             return "";
         }
-        return "Warning: this version has only " + bytes + " bytes, and the one before had " + previousBytes
-                + ". If its source has failed, "
-                + (after.kept().contains(previous.cid())
-                        ? "\"versions rollback\" goes back to that one."
-                        : "\"trash restore " + previous.cid() + "\" keeps that one, which has been released.");
+        NameVersion good = kept.get(ReleasePlan.lastGood(kept));
+        long goodBytes =
+                good.id().equals(previous.id()) ? previousBytes : good.notes().bytes();
+        String label = after.details(good).label();
+        String arguments = after.pinName(version.policy()) + " " + label;
+        return "Warning: this version has only " + version.notes().bytes() + " bytes, and " + label + " has "
+                + (goodBytes < 0 ? "many more" : goodBytes) + ", so " + label
+                + " stays pinned until a version of a similar size follows."
+                + " If the source has failed, \"versions rollback " + arguments + "\" goes back to it."
+                + " If the content has shrunk on purpose, \"versions rm " + arguments + "\" releases it.";
     }
 
     /** The copies that a version has or is still getting, up to its own maximum. */

@@ -16,6 +16,7 @@ package org.pinion.names.common.switching;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,8 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofMinutes(1);
 
+    private static final Duration MAX_SIZE_WAIT = Duration.ofSeconds(5);
+    private static final Duration SIZE_POLL = Duration.ofMillis(20);
     private static final int MAX_FAILURE_CHARS = 1000;
 
     private final Services services;
@@ -143,7 +146,7 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
             appended = rules.commit(
                     quota.attempt(),
                     SwitchWarnings.expectedCopies(copies, request.attempt.policy()),
-                    bytes(request.attempt.cid(), rules.uploadedBytes()));
+                    newBytes(previousBytes));
         } catch (HttpStatusException refusal) {
             throw abandon(refusal);
         }
@@ -161,6 +164,19 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining(" "));
         return new Progress(copies, Optional.of(version), warning);
+    }
+
+    /** Holders report a size just after their copy. Without it, content that has shrunk would release the last good version. */
+    private long newBytes(long previousBytes) {
+        long deadlineNanos = executors.nanoTime() + MAX_SIZE_WAIT.toNanos();
+        long bytes = bytes(request.attempt.cid(), rules.uploadedBytes());
+        while (bytes < 0
+                && previousBytes >= 0
+                && executors.nanoTime() - deadlineNanos < 0
+                && Waits.pause(SIZE_POLL, new CompletableFuture<>())) {
+            bytes = bytes(request.attempt.cid(), -1);
+        }
+        return bytes;
     }
 
     private long bytes(Cid cid, long known) {
