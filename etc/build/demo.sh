@@ -11,7 +11,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# `./pinion demo`: three peers on this machine, with nothing but the distribution's own commands.
+# `./pinion demo`: a private cluster of three peers on this machine, with nothing but the distribution's own commands.
 # Arguments: the project's folder, then those of the user.
 set -euo pipefail
 root=$1
@@ -22,6 +22,9 @@ shift
 . "$root/etc/build/build.sh"
 service=$dist/bin/ipfs-cluster-service
 ctl=$dist/bin/ipfs-cluster-ctl
+
+# Also for the peers that an earlier demo has left.
+export CLUSTER_PRIVATE=true
 
 dir=$root/target/demo
 port=9094
@@ -65,7 +68,7 @@ api() { echo "/ip4/127.0.0.1/tcp/$(<"$dir/peer$1/demo.port")"; }
 peer_ctl() {
     local peer=$1
     shift
-    PINION_CONTEXTS='' "$ctl" --host "$(api "$peer")" "$@"
+    PINION_CONTEXTS='' IPFS_CLUSTER_PATH=$dir/peer$peer "$ctl" --host "$(api "$peer")" "$@"
 }
 
 make_peers() {
@@ -210,13 +213,12 @@ start_peer 2
 wait_for "peer2 to become ready" 2 is_ready 2
 echo "peer2 is running again"
 
-# The demo's peers ask nobody outside of this machine, so its objects may be public.
 say "Serve S3 at peer0"
-(umask 077 && peer_ctl 0 s3 setup --allow-public --listen "/ip4/127.0.0.1/tcp/$((port + 21))" >"$dir/s3.env")
+(umask 077 && peer_ctl 0 s3 setup --listen "/ip4/127.0.0.1/tcp/$((port + 21))" >"$dir/s3.env")
 
 say "Your turn; Ctrl-C stops the peers, and the next demo finds their pins again"
 echo "the site:    $link"
-! grep -q '"webui"' "$dir/peer0/service.json" || echo "the console: http://127.0.0.1:$port/ui"
-echo "a command:   $ctl --host http://127.0.0.1:$port overview"
+! grep -q '"webui"' "$dir/peer0/service.json" || echo "the console: $(peer_ctl 0 console) (for five minutes; the command \"console\" prints another link)"
+echo "a command:   IPFS_CLUSTER_PATH=$(printf %q "$(cd "$dir/peer0" && pwd)") $ctl --host http://127.0.0.1:$port overview"
 echo "an S3 tool:  env $(grep ^AWS_ "$dir/s3.env" | paste -s -d ' ' -) aws s3 mb s3://photos"
 wait "${pids[@]}"
