@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.part.Part;
@@ -40,6 +41,14 @@ final class JoinFiles {
 
     FounderFile founder() {
         return new FounderFile(folder.get().own(), self);
+    }
+
+    boolean awaitsMember() {
+        return !Files.notExists(folder.get().own().resolve(JoinSettings.AWAITS_MEMBER_FILE));
+    }
+
+    void endWaitForMember() throws IOException {
+        Files.deleteIfExists(folder.get().own().resolve(JoinSettings.AWAITS_MEMBER_FILE));
     }
 
     /** The other peers that the records trusted when this peer last had them. Damaged lines are skipped. */

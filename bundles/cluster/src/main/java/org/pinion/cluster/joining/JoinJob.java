@@ -90,6 +90,7 @@ final class JoinJob implements JoinState, ProblemSource {
     private final Job job;
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
     private volatile String reason = OPENING;
+    private volatile boolean awaitsMember;
     private volatile Set<PeerId> foundsWith = Set.of();
     private final AtomicInteger polls = new AtomicInteger();
 
@@ -124,7 +125,7 @@ final class JoinJob implements JoinState, ProblemSource {
     }
 
     void peerIdentified() {
-        if (!joined.isDone()) {
+        if (!joined.isDone() || awaitsMember) {
             polls.set(0);
             job.wake();
         }
@@ -142,7 +143,7 @@ final class JoinJob implements JoinState, ProblemSource {
 
     private Next step() throws IOException {
         if (joined.isDone()) {
-            return endFounding();
+            return endFirstStart();
         }
         boolean mayFound = files.founder().allowsFounding();
         if (mayFound) {
@@ -160,8 +161,22 @@ final class JoinJob implements JoinState, ProblemSource {
                 store.write(new WriteBatch(Purpose.MAKING_ROOM).mark(JOINED), Datastore.Durability.SYNC);
             }
         }
-        Next next = endFounding();
+        Next next = endFirstStart();
         joined.complete(null);
+        return next;
+    }
+
+    /** A founder has to run alone, but the peers that it names may have a cluster with users, into which its pins would merge. */
+    private Next endFirstStart() throws IOException {
+        Next next = endFounding();
+        awaitsMember = files.awaitsMember()
+                && !config.get().settings().followerMode()
+                && named.namesOthers()
+                && !(new MemberProbe(peer).hasRecords() && applyRecords());
+        if (awaitsMember) {
+            return Next.after(POLL.after(1 + polls.incrementAndGet() / POLLS_PER_DELAY));
+        }
+        files.endWaitForMember();
         return next;
     }
 

@@ -30,6 +30,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.part.Part;
 
@@ -73,6 +74,17 @@ final class NamedPeers {
     Set<PeerId> peerstore() {
         return peersAt(PeerstoreFile.addresses(
                 folder.get().root().resolve(config.get().settings().peerstoreFile())));
+    }
+
+    /** Whether the operator has pointed this peer at another one in any of these ways. */
+    boolean namesOthers() {
+        ClusterSettings settings = config.get().settings();
+        return !peerstore().isEmpty()
+                || Stream.concat(settings.bootstrap().stream(), settings.peerAddresses().stream())
+                        .anyMatch(address -> isName(address)
+                                || address.peerId()
+                                        .filter(peer -> !peer.equals(self))
+                                        .isPresent());
     }
 
     private Set<PeerId> peersAt(List<Multiaddr> addresses) {

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.itests.testkit.fakes.TestFolder;
@@ -79,6 +80,45 @@ class JoinJobTest extends JoiningFixture {
         assertThat(adoption.check(Set.of(B), false))
                 .as("the peer of its first peerstore has answered")
                 .isFalse();
+    }
+
+    private interface Crdt extends Consensus, NamedCluster {}
+
+    private Path afterPlainInit() throws IOException {
+        fakes.services.put(
+                Consensus.class,
+                stub(
+                        Crdt.class,
+                        Map.of("ready", none -> CompletableFuture.completedFuture(null), "peers", none -> List.of())));
+        fakes.joining(new JoinSettings(false, false, true, true));
+        fakes.services.put(ClusterPrivacy.class, stub(ClusterPrivacy.class, Map.of("catchUp", none -> null)));
+        return Files.createFile(
+                Files.createDirectories(new TestFolder(folder).own()).resolve(JoinSettings.AWAITS_MEMBER_FILE));
+    }
+
+    @Test
+    void aNewPeerThatNamesNobodyAwaitsNoMember() throws IOException {
+        Path marker = afterPlainInit();
+        listInPeerstore(SELF);
+
+        join.start();
+
+        assertThat(marker).doesNotExist();
+    }
+
+    @Test
+    void aNewPeerThatNamesOthersRunsButAwaitsTheRecordsOfAMember() throws IOException {
+        Path marker = afterPlainInit();
+        listInPeerstore(B);
+        join.start();
+        pass(60);
+        assertThat(join.waiting()).isEmpty();
+        assertThat(marker).exists();
+
+        sync.received = true;
+        pass(3);
+
+        assertThat(marker).doesNotExist();
     }
 
     @Test

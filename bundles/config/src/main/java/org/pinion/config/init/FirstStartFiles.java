@@ -45,6 +45,10 @@ final class FirstStartFiles {
         }
     }
 
+    void awaitsMember() throws IOException {
+        write(JoinSettings.AWAITS_MEMBER_FILE, "");
+    }
+
     void invited(boolean requiresAuthentication) throws IOException {
         Files.deleteIfExists(own.resolve(JoinSettings.FOUNDER_FILE));
         if (requiresAuthentication) {

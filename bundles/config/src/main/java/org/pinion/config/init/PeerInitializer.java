@@ -95,6 +95,7 @@ public final class PeerInitializer {
         keepSectionsOfFeatures();
         IdentityFile identity = write(toJson());
         writePeerstore();
+        firstStart.awaitsMember();
         if (get("cluster").bool("closed_until_joined")) {
             firstStart.founder(identity.id());
         }
@@ -181,7 +182,9 @@ public final class PeerInitializer {
     /** A configuration that only names its source. */
     public InitResult source(String url) throws IOException {
         prepare();
-        return writeSource(url, featureKeys().json());
+        InitResult result = writeSource(url, featureKeys().json());
+        firstStart.awaitsMember();
+        return result;
     }
 
     private InitResult writeSource(String url, Map<String, @Nullable Object> own) throws IOException {

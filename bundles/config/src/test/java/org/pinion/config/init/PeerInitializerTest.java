@@ -183,7 +183,9 @@ class PeerInitializerTest {
         assertThat(mode("identity.json")).isEqualTo("rw-------");
         assertThat(mode("")).isEqualTo("rwx------");
         assertThat(folder(dir)).isDirectoryContaining("glob:**/peerstore");
-        assertThat(folder(dir).toFile().list()).hasSize(3);
+        assertThat(folder(dir).toFile().list()).hasSize(4);
+        assertThat(mode("pinion")).isEqualTo("rwx------");
+        assertThat(mode("pinion/awaits-member")).isEqualTo("rw-------");
     }
 
     private String mode(String name) throws IOException {

@@ -28,4 +28,10 @@ public record JoinSettings(
 
     /** The file in {@link PeerFolder#own} that lets a peer found a cluster, once. It holds that peer's ID, or nothing for any ID. */
     public static final String FOUNDER_FILE = "founder";
+
+    /**
+     * The file in {@link PeerFolder#own} that keeps a new peer from serving requests without credentials, because the peers that it was
+     * pointed at may require them. {@code init} writes it, and the daemon deletes it once it knows.
+     */
+    public static final String AWAITS_MEMBER_FILE = "awaits-member";
 }

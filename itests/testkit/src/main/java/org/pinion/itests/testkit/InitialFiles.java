@@ -70,8 +70,9 @@ final class InitialFiles {
         mayFound(folder);
     }
 
-    /** The empty file fits any identity, so a test can replace the peer's. */
+    /** The empty file fits any identity, so a test can replace the peer's. The cluster is new, so no member has to be awaited. */
     private static void mayFound(Path folder) throws IOException {
+        Files.deleteIfExists(folder.resolve("pinion").resolve(JoinSettings.AWAITS_MEMBER_FILE));
         Files.writeString(Files.createDirectories(folder.resolve("pinion")).resolve(JoinSettings.FOUNDER_FILE), "");
     }
 

@@ -41,6 +41,7 @@ import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.BrowserSignIn;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.exec.Executors;
@@ -93,6 +94,7 @@ public final class PeerAccess implements ApiAuthentication, BrowserSignIn, Probl
         writes = executors.lane("api.server.access", 1);
         control = new AccessControl(executors.clock(), executors::nanoTime, file, writes::executeAlways, audit::now);
         control.closedBySettings(() -> hasApiPasswords || !privacy.ofContent().isPublic());
+        control.closeWhileExists(folder.own().resolve(JoinSettings.AWAITS_MEMBER_FILE));
         operatorToken = new OperatorToken(folder.root());
         try {
             control.operatorToken(operatorToken.readOrCreate());

@@ -81,6 +81,20 @@ class OperatorAccessTest {
     }
 
     @Test
+    void aNewPeerServesOnlyItsOperatorUntilItHasMetAMember() throws IOException {
+        Path marker =
+                Files.createFile(Files.createDirectory(folder.resolve("pinion")).resolve("awaits-member"));
+        start();
+
+        assertThat(get("/all", "")).startsWith("HTTP/1.1 503").contains("pinion/awaits-member");
+        assertThat(get("/open", "")).startsWith("HTTP/1.1 200").contains("ANONYMOUS");
+        assertThat(get("/all", token())).startsWith("HTTP/1.1 200");
+
+        Files.delete(marker);
+        assertThat(get("/all", "")).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
     void anApiThatTheOperatorHasOpenedByNameStaysOpen() throws IOException {
         around.privacy = Privacy.PRIVATE;
         api.access = new AccessSettings(AccessSettings.Authentication.NONE, List.of());

@@ -14,6 +14,7 @@
 package org.pinion.api.server.auth;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -48,6 +49,7 @@ public final class AccessControl implements ApiAuthentication {
     private volatile @Nullable String internalToken;
     private volatile @Nullable String operatorToken;
     private volatile BooleanSupplier closedBySettings = () -> false;
+    private volatile @Nullable Path awaitsMemberFile;
     private volatile boolean authenticatorStarting;
     private volatile Supplier<Optional<String>> joining = Optional::empty;
 
@@ -107,6 +109,21 @@ public final class AccessControl implements ApiAuthentication {
     /** Sets the token in the peer's folder. */
     public void operatorToken(String token) {
         operatorToken = token;
+    }
+
+    /** Keeps callers without the operator's token out of open APIs until a file has gone. */
+    public void closeWhileExists(Path file) {
+        awaitsMemberFile = file;
+    }
+
+    /** Looks at the disk only until the file has gone. */
+    boolean awaitsMember() {
+        Path file = awaitsMemberFile;
+        if (file != null && Files.notExists(file)) {
+            awaitsMemberFile = null;
+            return false;
+        }
+        return file != null;
     }
 
     Optional<String> joining() {

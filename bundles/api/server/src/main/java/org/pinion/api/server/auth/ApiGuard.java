@@ -25,6 +25,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Requirement;
+import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.ApiAuthenticator;
@@ -45,6 +46,10 @@ public final class ApiGuard {
 
     private static final Decision OPERATOR =
             Decision.accepted(Caller.operator("", OperatorToken.FILE), Source.EXPIRING);
+    private static final Decision AWAITS_MEMBER = unavailable(
+            "this peer is new, and does not know yet whether its cluster requires authentication; try again when it is ready and has"
+                    + " met one of the peers that it was given. ipfs-cluster-ctl works on its machine. If it is the first peer,"
+                    + " delete pinion/" + JoinSettings.AWAITS_MEMBER_FILE + " in its folder");
 
     private final AccessControl access;
     private final AccessSettings settings;
@@ -121,7 +126,7 @@ public final class ApiGuard {
             }
         }
         if (!isRequired()) {
-            return OPEN;
+            return awaitsMember(request) ? authorize(AWAITS_MEMBER, requirement) : OPEN;
         }
         Credential credential = credential(request);
         boolean optional = requirement.permission() == Permission.NONE;
@@ -129,6 +134,12 @@ public final class ApiGuard {
             return ANONYMOUS;
         }
         return authorize(authenticateWithinLimit(credential, request), requirement);
+    }
+
+    private boolean awaitsMember(Exchange.Request request) {
+        return access.awaitsMember()
+                && settings.authentication() == AccessSettings.Authentication.AUTO
+                && !access.isOperatorToken(credential(request).token());
     }
 
     private static Decision authorize(Decision decision, Requirement requirement) {
