@@ -15,12 +15,14 @@ package org.pinion.client.catalogue;
 
 import java.time.Duration;
 import java.util.List;
+import org.pinion.client.ApiException;
 import org.pinion.client.pin.AwaitedStatus;
 import org.pinion.client.pin.PinWaitException;
 import org.pinion.client.pin.StatusPolling;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
 
 /** What happens after a pin was changed: waiting if that is wanted, then printing. All pins of a command share its time limit. */
@@ -49,7 +51,7 @@ final class StatusWait {
         StatusWait wait = new StatusWait(call);
         boolean untilStored = call.flag("wait") && target == TrackerStatus.PINNED && !call.given("wait-limit");
         if (untilStored) {
-            wait.stored(pins.stream().map(Pin::cid).toList());
+            wait.stored(pins.stream().map(Pin::cid).toList(), 0);
         }
         for (Pin pin : pins) {
             Cid cid = pin.cid();
@@ -64,12 +66,15 @@ final class StatusWait {
         }
     }
 
-    /** Returns when a pin is stored, and otherwise fails with the peers and their reasons. */
+    /** Returns when added content is stored, and otherwise fails with the peers and their reasons. */
     static void untilStored(CommandRun call, Cid cid) {
-        new StatusWait(call).stored(List.of(cid));
+        // An add keeps the stronger terms of an existing pin, such as that of an attempt which lacked a copy.
+        int ownMinimum = call.number(call.number("replication") == 0 ? "replication-min" : "replication");
+        new StatusWait(call).stored(List.of(cid), ownMinimum);
     }
 
-    private void stored(List<Cid> cids) {
+    /** {@code sufficient} copies, unless that is 0, end the wait well although the pin itself needs a peer that has failed. */
+    private void stored(List<Cid> cids, int sufficient) {
         if (!(call instanceof ClientRun run)) {
             cids.forEach(cid -> poll(
                     cid,
@@ -81,7 +86,20 @@ final class StatusWait {
         try {
             run.client().storage().await(cids, timeout);
         } catch (PinWaitException e) {
-            throw failure(cids.get(cids.size() - 1), e);
+            if (e.isTimeout() || !cids.stream().allMatch(cid -> hasCopies(run, cid, sufficient))) {
+                throw failure(cids.get(cids.size() - 1), e);
+            }
+        }
+    }
+
+    /** The status of sharded content is that of one part only. */
+    private static boolean hasCopies(ClientRun run, Cid cid, int copies) {
+        try {
+            return copies > 0
+                    && run.client().allocation(cid).type() == PinType.DATA
+                    && run.client().storage().status(cid).complete() >= copies;
+        } catch (ApiException unknown) {
+            return false;
         }
     }
 
