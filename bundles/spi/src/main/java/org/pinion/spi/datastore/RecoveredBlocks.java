@@ -17,12 +17,23 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The blocks that a datastore has found on its disks although its index did not know them. Their pins may have been lost with that part
- * of the index, so the store ignores the deletion of such a key of {@link Space#BLOCKS} until it is released. Thread-safe; may block on
+ * The blocks that a datastore has salvaged, or has found on its disks although its index did not know them. Their pins may have been
+ * lost, so the store ignores the deletion of such a key of {@link Space#BLOCKS} until it is released. Thread-safe; may block on
  * the disk, and fails as {@link Datastore} does.
  */
 @ProviderType
 public interface RecoveredBlocks {
+    /** The rows that protect them. Whoever adds one outside of the store's own code has to do so before the store is in use. */
+    Column<byte[], byte[]> KEYS = Column.source(
+            Space.META,
+            "store/recovered/",
+            ColumnCodec.BYTES.describedAs("the block's key"),
+            ColumnCodec.EMPTY,
+            "a recovered block, whose deletion is ignored until it is released");
+
+    /** The code of the problem that a store reports while it has any. */
+    String PROBLEM = "disk-blocks-recovered";
+
     /** Implemented by a {@link Datastore} that recovers blocks. */
     @ProviderType
     interface Source {

@@ -79,7 +79,8 @@ public final class Salvage {
     }
 
     /**
-     * Copies the rows into an empty store and syncs it. An incomplete pin set is left out with all consensus data.
+     * Copies the rows into an empty store and syncs it. An incomplete pin set is left out with all consensus data. Every
+     * block becomes one of the {@link RecoveredBlocks}, because any loss, even that of the last writes, can have taken its pin.
      *
      * @return one line for people about each loss
      */
@@ -160,6 +161,9 @@ public final class Salvage {
         @Override
         public void accept(Row row) {
             rows++;
+            if (space == Space.BLOCKS) {
+                batch.mark(RecoveredBlocks.KEYS, row.key());
+            }
             if (batch.put(space, row.key(), row.value()).bytes() >= BATCH_BYTES) {
                 flush();
             }

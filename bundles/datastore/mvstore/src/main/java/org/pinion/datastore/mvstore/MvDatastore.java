@@ -14,6 +14,7 @@
 package org.pinion.datastore.mvstore;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,20 +24,23 @@ import org.pinion.common.StoreMonitor;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
+import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.ScrubbableStore;
 import org.pinion.spi.datastore.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.start.Restartable;
 
 /** The store of this peer, in {@code pinion/data/mvstore} of its folder, or in {@code mvstore} of one of its own. */
 final class MvDatastore extends ForwardingDatastore
-        implements ScrubbableStore, ProblemSource, Restartable, AutoCloseable {
+        implements ScrubbableStore, RecoveredBlocks.Source, ProblemSource, Restartable, AutoCloseable {
     private final MvStore store;
     private final FullDisk fullDisk;
     private final StoreFaults faults;
+    private final LastingProblem recovered;
     private final StoreMonitor monitor;
 
     /** Opens the store; fails when it is in use or damaged. */
@@ -49,6 +53,7 @@ final class MvDatastore extends ForwardingDatastore
         this.store = store;
         fullDisk = new FullDisk(store.freeSpace(), executors.clock());
         faults = new StoreFaults(executors);
+        recovered = new LastingProblem(RecoveredBlocks.PROBLEM, Duration.ZERO, executors);
         monitor = new StoreMonitor(store.freeSpace(), this::check, executors);
     }
 
@@ -65,6 +70,11 @@ final class MvDatastore extends ForwardingDatastore
     }
 
     @Override
+    public RecoveredBlocks recovered() {
+        return store.recovered();
+    }
+
+    @Override
     public CompletionStage<String> restartRequested() {
         return monitor.restartRequested();
     }
@@ -78,6 +88,12 @@ final class MvDatastore extends ForwardingDatastore
         List<Problem> problems = new ArrayList<>(fullDisk.problems());
         problems.addAll(faults.unwritable(store.writeFailure()));
         problems.addAll(faults.corrupt(store.damage()));
+        long kept = store.recovered().count();
+        problems.addAll(recovered.look(
+                kept == 0
+                        ? null
+                        : "data was salvaged: " + kept + " blocks are kept without a pin. Restore the missing pins,"
+                                + " then give up the rest with \"ipfs-cluster-ctl disks release\""));
         return problems;
     }
 

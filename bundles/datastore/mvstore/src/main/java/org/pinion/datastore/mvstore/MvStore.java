@@ -15,6 +15,7 @@ package org.pinion.datastore.mvstore;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +29,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.FreeSpace;
+import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.SyncMark;
 import org.pinion.spi.datastore.WriteBatch;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * applied one at a time, and commits happen between batches only. Whoever wants its batch on disk commits and syncs
  * for everybody who came meanwhile: concurrent writers share one sync.
  */
-final class MvStore implements OpenDatastore {
+final class MvStore implements OpenDatastore, RecoveredBlocks.Source {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.mvstore");
 
     /** Rows in memory that are in no commit yet, at most. */
@@ -56,6 +58,7 @@ final class MvStore implements OpenDatastore {
     private final @Nullable SyncMark mark;
 
     private final FreeSpace freeSpace;
+    private final SalvagedBlocks salvaged = new SalvagedBlocks(this);
     /** Held for reading by every use of a map, for writing while a batch is applied or committed. */
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
 
@@ -83,7 +86,19 @@ final class MvStore implements OpenDatastore {
 
     /** See {@link MvOpener#open}. */
     static MvStore open(Path folder) {
-        return MvOpener.open(folder);
+        MvStore store = MvOpener.open(folder);
+        try {
+            store.salvaged.load();
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+        return store;
+    }
+
+    @Override
+    public RecoveredBlocks recovered() {
+        return salvaged;
     }
 
     /** For one thread. Throws the engine's own exception. */
@@ -174,12 +189,15 @@ final class MvStore implements OpenDatastore {
             return;
         }
         freeSpace.check(batch);
+        List<WriteBatch.Change> changes = salvaged.count() == 0
+                ? batch.changes()
+                : batch.changes().stream().filter(change -> !salvaged.forbids(change)).toList();
         long mine;
         boolean save;
         use.writeLock().lock();
         try {
             checkWritable();
-            batch.changes().forEach(this::apply);
+            changes.forEach(this::apply);
             mine = ++applied;
             unsavedBytes += batch.bytes();
             save = durability == Durability.SYNC || unsavedBytes > MOST_UNSAVED_BYTES;

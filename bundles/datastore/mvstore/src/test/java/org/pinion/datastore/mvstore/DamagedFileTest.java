@@ -107,4 +107,29 @@ class DamagedFileTest {
             assertThat(ScanResult.of(store, Space.PINS).rows()).hasSize(20);
         }
     }
+
+    @Test
+    void aSalvagedBlockOutlivesItsDeletionUntilItIsReleased() throws IOException {
+        Path where = folder.resolve("with a block");
+        try (MvStore store = MvStore.open(where)) {
+            store.write(new WriteBatch().put(Space.BLOCKS, key(0), value(0, 100)), Durability.SYNC);
+            // The damage takes the later rows, as it may take the block's pin.
+            for (int i = 0; i < 20; i++) {
+                store.write(new WriteBatch().put(Space.NODE, key(i), value(i, 50_000)), Durability.SYNC);
+            }
+        }
+        DiskFaults.damage(where.resolve("pinion.mv"), "truncated");
+        assertThat(MvInspection.salvage(where)).isNotEmpty();
+
+        try (MvStore store = MvStore.open(where)) {
+            store.write(new WriteBatch().delete(Space.BLOCKS, key(0)), Durability.SYNC);
+            assertThat(store.get(Space.BLOCKS, key(0))).isEqualTo(value(0, 100));
+            assertThat(store.recovered().count()).isOne();
+
+            store.recovered().release(store.recovered().page(new byte[0], 10));
+            store.write(new WriteBatch().delete(Space.BLOCKS, key(0)), Durability.SYNC);
+            assertThat(store.get(Space.BLOCKS, key(0))).isNull();
+            assertThat(store.recovered().count()).isZero();
+        }
+    }
 }

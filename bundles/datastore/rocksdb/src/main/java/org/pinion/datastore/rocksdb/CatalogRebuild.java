@@ -20,7 +20,6 @@ import org.pinion.datastore.rocksdb.PackRows.Placed;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
@@ -42,7 +41,7 @@ final class CatalogRebuild {
      * Rebuilds the rows.
      *
      * @param dataDisks the folders of the store's disks by their IDs, whose rows may be lost as well
-     * @param knowsAllBlocks false if places or pins are lost; all blocks then count as recovered, and all segments are read again
+     * @param knowsAllBlocks false if places or pins are lost; all segments are then read again
      */
     static void run(Datastore copy, Map<Long, Path> dataDisks, boolean knowsAllBlocks) {
         new CatalogRebuild(copy).run(dataDisks, knowsAllBlocks);
@@ -71,9 +70,7 @@ final class CatalogRebuild {
             }
         }
         segments.values().forEach(segment -> SegmentRows.put(nextBatch(), segment));
-        if (!knowsAllBlocks) {
-            protectAllBlocks();
-        }
+        protectPlacedBlocks();
         if (last > 0) {
             SegmentRows.putLastNumber(batch, last);
         }
@@ -81,9 +78,9 @@ final class CatalogRebuild {
         rows.sync();
     }
 
-    private void protectAllBlocks() {
+    /** The copy has protected the blocks that are rows. */
+    private void protectPlacedBlocks() {
         PackRows.places(rows, new byte[0], null).forEach(block -> RecoveredRows.put(nextBatch(), block.key()));
-        rows.scan(Space.BLOCKS, new byte[0], null).forEach(block -> RecoveredRows.put(nextBatch(), block.key()));
         RecoveredRows.forgetCount(batch);
     }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.StoreDisks.Disk;
 import org.pinion.spi.datastore.StoreDisks.State;
 import org.pinion.spi.exec.Executors;
@@ -42,7 +43,7 @@ final class DiskReport {
         this.store = store;
         failed = new LastingProblem("disk-failed", Duration.ZERO, executors);
         missing = new LastingProblem("disk-files-missing", Duration.ZERO, executors);
-        recovered = new LastingProblem("disk-blocks-recovered", Duration.ZERO, executors);
+        recovered = new LastingProblem(RecoveredBlocks.PROBLEM, Duration.ZERO, executors);
         unlisted = new LastingProblem("disk-unlisted", Duration.ZERO, executors);
         stalled = new LastingProblem("disk-move-stalled", STALL_GRACE, executors);
     }
@@ -95,7 +96,7 @@ final class DiskReport {
             return null;
         }
 
-        return "the disks had data that the index did not know: " + blocks + " blocks are kept without a pin"
+        return "data was salvaged, or found on the disks: " + blocks + " blocks are kept without a pin"
                 + (setAside == 0 ? "" : ", and " + setAside + " unidentified bytes are set aside")
                 + ". Restore the missing pins, then give up the rest with \"ipfs-cluster-ctl disks release\"";
     }

@@ -33,13 +33,6 @@ import org.pinion.spi.flow.Cursor;
 
 /** The rows that protect recovered blocks. Thread-safe. */
 final class RecoveredRows implements RecoveredBlocks {
-    private static final Column<byte[], byte[]> KEYS = Column.source(
-            Space.META,
-            "store/recovered/",
-            ColumnCodec.BYTES.describedAs("the block's key"),
-            ColumnCodec.EMPTY,
-            "a recovered block, whose deletion is ignored until it is released");
-
     private static final SingleRow<Long> COUNT =
             SingleRow.derived(Space.META, "store/recovered", ColumnCodec.LONG, "the number of recovered blocks");
 

@@ -28,6 +28,7 @@ import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipld.dag.Block;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.spi.capacity.KeptBytes;
 import org.pinion.spi.capacity.KeptBytesSource;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
@@ -82,6 +83,34 @@ class LostIndexTest {
             assertThat(source.kept()).isEmpty();
             assertThat(node.ipfs.count()).isEqualTo(wanted.size());
             assertThat(wanted).allMatch(block -> Arrays.equals(node.ipfs.get(block.cid()), block.data()));
+        }
+    }
+
+    @Test
+    void noCollectionRemovesABlockWhosePinWasInTheLostLog() throws Exception {
+        Path index = folder.resolve("index");
+        Path crashed = folder.resolve("crashed");
+        List<Block> file = TestNode.deepFile(1, 20);
+        try (OpenDatastore store = new RocksFactory().open(index, Map.of())) {
+            Blockstore blocks = TestStores.blocks(store, System::nanoTime);
+            blocks.putUnlogged(file, null);
+            blocks.sync();
+        }
+        try (OpenDatastore store = new RocksFactory().open(index, Map.of());
+                TestNode node = new TestNode(new TestNetwork(), folder, Map.of(), store)) {
+            node.pin(file.get(file.size() - 1).cid());
+            store.sync();
+            DiskFaults.copy(index, crashed);
+        }
+        for (Path log : DiskFaults.files(crashed, ".*\\d\\.log")) {
+            Files.delete(log);
+        }
+        assertThat(new RocksFactory().salvage(crashed, Map.of())).isNotEmpty();
+
+        try (OpenDatastore store = new RocksFactory().open(crashed, Map.of());
+                TestNode node = new TestNode(new TestNetwork(), folder, Map.of(), store)) {
+            assertThat(node.collect()).isEmpty();
+            assertThat(node.hasAll(file)).isTrue();
         }
     }
 }

@@ -39,7 +39,7 @@ public final class RecoveredBlockRelease {
     public static String releaseAll(NodeRepo repo) {
         if (!(repo.datastore() instanceof RecoveredBlocks.Source source)) {
             throw new ClusterException(
-                    ErrorCode.NOT_SUPPORTED, "this peer's datastore recovers no blocks; that needs RocksDB");
+                    ErrorCode.NOT_SUPPORTED, "this peer's datastore recovers no blocks; that needs RocksDB or MVStore");
         }
 
         RecoveredBlocks recovered = source.recovered();
