@@ -97,7 +97,7 @@ final class ComponentSwapper {
         }
         if (plain.equals("datastore")) {
             throw invalid("the " + plain + " component cannot be swapped in a running peer, because its data has to be"
-                    + " migrated with 'ipfs-cluster-service state export' and 'state import'; bundle:update installs"
+                    + " copied; name the other one in service.json and restart the peer. bundle:update installs"
                     + " a new version of the same component");
         }
         if (Schema.MANY.contains(plain)) {

@@ -861,7 +861,7 @@ class RunningConfigTest {
         RunningConfig running = start(PeerDir.fresh(dir));
 
         assertThatThrownBy(() -> running.swap("consensus", "raft")).hasMessageContaining("peers swap consensus");
-        assertThatThrownBy(() -> running.swap("datastore", "mvstore")).hasMessageContaining("state export");
+        assertThatThrownBy(() -> running.swap("datastore", "mvstore")).hasMessageContaining("restart the peer");
         assertThatThrownBy(() -> running.swap("informer", "disk"))
                 .hasMessageContaining("several components of type informer");
         assertThatThrownBy(() -> running.swap("pintracker", "best"))

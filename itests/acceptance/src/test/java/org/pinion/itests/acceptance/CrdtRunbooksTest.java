@@ -247,9 +247,8 @@ class CrdtRunbooksTest {
         assertThat(b.service("state", "verify").expectSuccess().lines()).contains("DAG of the CRDT: fine");
         Runbook onB = new Runbook(List.of(a, b));
 
-        onB.run(change.block(0));
-        Runbook.replaceSection(b, change.block(1));
-        onB.run(change.block(2));
+        Runbook.replaceSection(b, change.block(0));
+        onB.run(change.block(1));
 
         assertThat(b.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
         assertThat(b.get("/allocations").body().lines().sorted()).isEqualTo(pins);

@@ -102,6 +102,6 @@ final class OnlyCopies {
     }
 
     private static Rest.Answer node(TestPeer peer, String command) throws IOException, InterruptedException {
-        return Rest.send("POST", peer.port("kuborpc"), "/api/v0/" + command);
+        return Rest.send("POST", peer.port("kuborpc"), "/api/v0/" + command, peer.token());
     }
 }

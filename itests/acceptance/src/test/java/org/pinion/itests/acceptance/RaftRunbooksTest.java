@@ -147,12 +147,17 @@ class RaftRunbooksTest {
 
     @Test
     @Order(4)
-    void aMemberChangesToMvstoreAndFetchesItsPinsAndContentAgain() throws IOException {
+    void aMemberChangesToMvstoreAndKeepsItsOnlyCopy() throws Exception {
         ManualSection change = ManualSection.of("operate/upgrades.md", "Change the datastore");
+        OnlyCopies only = new OnlyCopies();
+        String cid = only.add(c);
         assertThat(c.stop()).isZero();
 
-        Runbook.replaceSection(c, change.block(1));
-        new Runbook(peers).run(change.block(3));
+        Runbook.replaceSection(c, change.block(0));
+        new Runbook(peers).run(change.block(1));
+
+        only.assertSurviveGc(c);
+        c.ctl("pin", "rm", cid).expectSuccess();
 
         assertThat(c.folder().resolve("pinion/data/mvstore/pinion.mv")).exists();
         first.awaitOn(peers);

@@ -260,7 +260,7 @@ class LiveConfigTest {
         assertThat(wrong.exitCode()).isEqualTo(1);
         assertThat(wrong.err() + wrong.out())
                 .contains("service.json: informer.disk.metric_ttl = soon: must be a duration");
-        assertThat(shell("cluster:swap datastore mvstore").err()).contains("state export");
+        assertThat(shell("cluster:swap datastore mvstore").err()).contains("restart the peer");
     }
 
     @Test

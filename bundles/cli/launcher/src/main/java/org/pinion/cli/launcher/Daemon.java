@@ -48,8 +48,10 @@ public final class Daemon {
             Reading reading = check(surroundings, folder, flags);
             Optional<StoreMarker> marker = reading.store().map(store -> new StoreMarker(folder, store));
             if (marker.isPresent()) {
-                marker.get().check(flags);
+                marker.get().prepare(flags, surroundings.err());
                 RemovedPeerCleanup.beforeUse(folder, reading.store().orElseThrow());
+            } else {
+                StoreMarker.prepareThirdParty(folder, flags);
             }
             if (flags.containsKey(NewStoreFlag.PROPERTY)) {
                 DaemonLog.of(surroundings, flags.getOrDefault("pinion.loglevel", ""))

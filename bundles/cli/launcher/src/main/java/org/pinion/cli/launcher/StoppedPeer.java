@@ -105,11 +105,10 @@ public final class StoppedPeer {
             }
             Store section =
                     reading.store().orElseThrow(() -> new CommandFailed("creating datastore: unknown datastore"));
-            new StoreMarker(folder, section).check(flags);
+            new StoreMarker(folder, section).prepare(flags, surroundings.err());
             RemovedPeerCleanup.beforeUse(folder, section);
             lock.writePid();
-            DatastoreFactory factory = Providers.one(
-                    DatastoreFactory.class, one -> one.name().equals(section.factory()), section.factory());
+            DatastoreFactory factory = StoreMarker.factory(section.factory());
             try {
                 work.run(reading, factory, section);
             } catch (ClusterException e) {

@@ -21,51 +21,128 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.datastore.DatastoreFactory;
+import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.DurableFiles;
 
 /**
- * Remembers where a peer last had its datastore, so that an unmounted disk is not taken for a new store. The file lies beside
+ * Remembers where a peer last had its datastore, so that an unmounted disk is not taken for a new store, and a
+ * change of the engine takes the data along. The file lies beside
  * service.json, because {@code pinion/} may itself be on that disk. The caller holds the lock of the peer's folder.
  */
 final class StoreMarker {
+    private static final String FILE = "datastore-location";
+
     private final Path root;
     private final Path file;
+    private final Store section;
     private final Path store;
+
+    /** Names the store that is being filled, until the copy is complete. */
+    private final Path copying;
 
     StoreMarker(Path peerFolder, Store section) {
         root = peerFolder.toAbsolutePath().normalize();
-        file = root.resolve("datastore-location");
+        file = root.resolve(FILE);
+        copying = root.resolve("datastore-copying");
+        this.section = section;
         store = section.folder().resolve(section.factory()).toAbsolutePath().normalize();
     }
 
     /**
-     * Passes if the store exists, or may be created: it is the first, the flags allow it, or the configuration names another
-     * engine or folder while the previous store is still in its place.
+     * Passes if the store is the one that the peer has used, or may be created. If the configuration names another engine, the former
+     * store is copied first.
      *
-     * @throws CommandFailed otherwise
+     * @throws CommandFailed otherwise, and if the copy fails
      */
-    void check(Map<String, String> flags) throws IOException {
-        if (Files.notExists(file) || hasData(store)) {
+    void prepare(Map<String, String> flags, PrintStream err) throws IOException {
+        if (Files.notExists(file)) {
             return;
         }
-        String location = read();
+        String location = read(file);
         Path previous = location.isEmpty() ? store : root.resolve(location);
-        if (!flags.containsKey(NewStoreFlag.PROPERTY) && !hasData(previous)) {
-            throw new CommandFailed("opening the datastore: this peer had one in " + previous
-                    + ", which is now missing or empty" + (previous.equals(store) ? "" : ", and so is " + store)
-                    + ". Nothing was changed. If its disk is not mounted, mount it. If the data is lost for good,"
-                    + " start the peer once with --new-store or " + NewStoreFlag.VARIABLE + "=true");
+        boolean hasPrevious = hasData(previous);
+        if (hasPrevious && !previous.endsWith(section.factory())) {
+            changeEngine(previous, err);
+            return;
         }
+        if ((hasData(store) && !isBeingFilled()) || flags.containsKey(NewStoreFlag.PROPERTY)) {
+            return;
+        }
+
+        if (hasPrevious) {
+            throw new CommandFailed("opening the datastore: " + store + " is empty, and this peer's data is in "
+                    + previous + ". Nothing was changed. Move that folder there, or give its data up with --new-store");
+        }
+        throw new CommandFailed("opening the datastore: this peer had one in " + previous
+                + ", which is now missing or empty"
+                + (previous.equals(store)
+                        ? ""
+                        : hasData(store) ? ", and its copy is incomplete" : ", and so is " + store)
+                + ". Nothing was changed. If its disk is not mounted, mount it. If the data is lost for good,"
+                + " start the peer once with --new-store or " + NewStoreFlag.VARIABLE + "=true");
+    }
+
+    /**
+     * The same for a third-party datastore, which only the running peer can open, so that nothing can be copied into it.
+     *
+     * @throws CommandFailed if the former store is still there, and the flags do not give it up
+     */
+    static void prepareThirdParty(Path peerFolder, Map<String, String> flags) throws IOException {
+        Path file = peerFolder.resolve(FILE);
+        String location = Files.exists(file) ? read(file) : "";
+        if (flags.containsKey(NewStoreFlag.PROPERTY)) {
+            Files.deleteIfExists(file);
+        } else if (!location.isEmpty() && hasData(peerFolder.resolve(location))) {
+            throw new CommandFailed("opening the datastore: this peer's data is in " + peerFolder.resolve(location)
+                    + ", and cannot be copied into a third-party datastore. Nothing was changed. Drain the peer with its"
+                    + " former datastore, and then start it once with --new-store");
+        }
+    }
+
+    private boolean isBeingFilled() throws IOException {
+        return Files.exists(copying) && root.resolve(read(copying)).equals(store);
+    }
+
+    private void changeEngine(Path previous, PrintStream err) throws IOException {
+        if (hasData(store) && !isBeingFilled()) {
+            throw new CommandFailed("changing the datastore: this peer's data is in " + previous + ", but " + store
+                    + " has an older store. Nothing was changed. Move the older one away, and try again");
+        }
+
+        String engine = String.valueOf(previous.getFileName());
+        err.println("copying the datastore from " + previous + " to " + store);
+        write(copying);
+        try (OpenDatastore source = factory(engine).open(previous.resolve("..").normalize(), Map.of());
+                OpenDatastore target = factory(section.factory()).open(section.folder(), section.settings())) {
+            new StoreCopy(source, target).run();
+        } catch (ClusterException e) {
+            throw new CommandFailed(
+                    "changing the datastore: " + e.getMessage() + ". The data in " + previous
+                            + " is unchanged: correct the cause and try again, or name " + engine
+                            + " in service.json again",
+                    e);
+        }
+        DurableFiles.rename(copying, file);
+        err.println("the datastore is copied; " + previous + " is no longer used, and can be deleted");
+    }
+
+    static DatastoreFactory factory(String name) {
+        return Providers.one(DatastoreFactory.class, one -> one.name().equals(name), name);
     }
 
     /** Records the store after it was opened. A failure is only reported, because a peer on a full disk has to start. */
     void remember(PrintStream err) {
-        // A relative path stays right when the peer's folder is moved or copied.
-        String location = (store.startsWith(root) ? root.relativize(store) : store).toString();
         try {
-            if (hasData(store) && (Files.notExists(file) || !read().equals(location))) {
-                DurableFiles.replace(file, out -> out.write((location + "\n").getBytes(StandardCharsets.UTF_8)));
+            if (hasData(store)
+                    && (Files.notExists(file) || !root.resolve(read(file)).equals(store))) {
+                write(file);
+            }
+            if (isBeingFilled()) {
+                // The operator has accepted an incomplete copy with --new-store.
+                Files.delete(copying);
             }
         } catch (IOException e) {
             err.println("warning: a missing datastore goes unnoticed until " + file + " can be written: " + e);
@@ -74,10 +151,16 @@ final class StoreMarker {
 
     /** Whether this is the store that the peer has opened last. */
     boolean isRemembered() throws IOException {
-        return Files.exists(file) && root.resolve(read()).equals(store) && hasData(store);
+        return Files.exists(file) && root.resolve(read(file)).equals(store) && hasData(store);
     }
 
-    private String read() throws IOException {
+    /** A relative path stays right when the peer's folder is moved or copied. */
+    private void write(Path marker) throws IOException {
+        Path location = store.startsWith(root) ? root.relativize(store) : store;
+        DurableFiles.replace(marker, out -> out.write((location + "\n").getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static String read(Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                 .replace("\0", "")
                 .strip();

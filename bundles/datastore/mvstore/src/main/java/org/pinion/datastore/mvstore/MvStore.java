@@ -191,7 +191,9 @@ final class MvStore implements OpenDatastore, RecoveredBlocks.Source {
         freeSpace.check(batch);
         List<WriteBatch.Change> changes = salvaged.count() == 0
                 ? batch.changes()
-                : batch.changes().stream().filter(change -> !salvaged.forbids(change)).toList();
+                : batch.changes().stream()
+                        .filter(change -> !salvaged.forbids(change))
+                        .toList();
         long mine;
         boolean save;
         use.writeLock().lock();
