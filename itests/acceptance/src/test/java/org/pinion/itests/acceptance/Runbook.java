@@ -34,7 +34,7 @@ import org.pinion.itests.testkit.TestPeer;
 final class Runbook {
     private static final Pattern LINE = Pattern.compile("(.*?)(?: +# (?:on (.*)|.*))?");
     private static final Pattern PLACEHOLDER =
-            Pattern.compile("\\b(?:SECRET|INVITATION|A_IP|[AC]_ID|CID|9094|9096|8080)\\b");
+            Pattern.compile("\\b(?:SECRET|TOKEN|INVITATION|A_IP|[AC]_ID|CID|9094|9096|8080)\\b");
     private static final Pattern EXPORT = Pattern.compile("export (\\w+)=(\\w+)");
     private static final String DAEMON = "ipfs-cluster-service daemon";
 
@@ -127,6 +127,7 @@ final class Runbook {
         return PLACEHOLDER.matcher(command).replaceAll(found -> switch (found.group()) {
             case "A_ID" -> first().id();
             case "C_ID" -> last().id();
+            case "TOKEN" -> peer.operatorToken();
             case "9094" -> Integer.toString(peer.apiPort());
             case "9096" -> Integer.toString(first().clusterPort());
             default -> valueOf(found.group());
