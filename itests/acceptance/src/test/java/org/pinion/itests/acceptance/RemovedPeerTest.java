@@ -170,7 +170,8 @@ class RemovedPeerTest {
         b.stop();
         a.start();
 
-        assertThat(nightly(a, "four")).contains("no majority", "earlier versions stay");
+        assertThat(nightly(a, "four", "--min-copies", "1", "--max-copies", "3"))
+                .contains("no majority", "earlier versions stay");
         a.ctl("peers", "rm", "--force", c.id()).expectSuccess();
         b.start();
 

@@ -95,7 +95,7 @@ class RequestStatusesTest {
     }
 
     @Test
-    void aRequestThatIsAskedForIsNotPinnedBelowItsMinimum() {
+    void aRequestIsNotPinnedBelowItsMinimumInAListEither() {
         Cid cid = Cid.parse("bafkqaaa");
         PinRequest request = new PinRequest(
                 "r", START, Pin.of(cid, PinOptions.builder().replication(2, 2).build()), 7, "");
@@ -107,7 +107,7 @@ class RequestStatusesTest {
                 .isZero();
         assertThat(statuses.page(query(Map.of("status", "pinned")), Cursor.of(List.of(request)))
                         .count())
-                .isOne();
+                .isZero();
     }
 
     private static PinRequest request(int number) {
@@ -115,7 +115,12 @@ class RequestStatusesTest {
         return new PinRequest(
                 "r" + number,
                 START.plusMillis(number),
-                Pin.of(cid, PinOptions.builder().name("pin-" + number).build()),
+                Pin.of(
+                        cid,
+                        PinOptions.builder()
+                                .name("pin-" + number)
+                                .replication(1, 1)
+                                .build()),
                 number % 10 == 0 ? -1 : number,
                 number == 1 ? "over the quota" : "");
     }
