@@ -145,6 +145,9 @@ final class VersionWriter {
             new NewVersion(barrier, entry, terms).put();
             return;
         }
+        if (terms.consumed().isEmpty()) {
+            guards.requireRoomInTrash(entry.object().user(), entry.cid());
+        }
         // The job may not have seen yet that the cluster has grown.
         NewVersion version =
                 new NewVersion(copies.raise(barrier, entry.bucket()) ? tables.barrier() : barrier, entry, terms);

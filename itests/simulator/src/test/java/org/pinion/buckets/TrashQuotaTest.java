@@ -95,6 +95,7 @@ class TrashQuotaTest {
 
         assertFull(() -> cluster.peer(1).as(ADA).pin(pin(5)));
         assertFull(() -> ada().replace(pin(5), 1));
+        assertFull(() -> buckets.put(0, "other-key", 5));
         assertFull(() ->
                 SimulatedCluster.await(cluster.peer(0).get(PinRequests.class).create(ADA, pin(5))));
         buckets.buckets(0).open(BOB, "other").put("key", BucketCluster.content(6), Precondition.NONE);
