@@ -68,7 +68,7 @@ class PeerSpacesTest extends SizesFixture {
 
     @Test
     void withoutAMarkNothingIsRefused() {
-        SimulatedPeer old = add(Map.of("high.water.percent", 0));
+        SimulatedPeer old = add(Map.of());
         report(old, 1000);
 
         assertThat(filter.refusal(old.id, 5000)).isEmpty();
