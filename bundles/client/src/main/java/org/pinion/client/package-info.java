@@ -13,7 +13,7 @@
  */
 /** Client of the cluster's REST API, and the text and JSON forms of its answers. */
 @Export
-@Version("1.15.0")
+@Version("1.16.0")
 @NullMarked
 package org.pinion.client;
 

@@ -13,7 +13,7 @@
  */
 /** Small mechanisms that any bundle may need: backoff, bounded waits, bounded maps, keyed locks, and care with secrets. */
 @Export
-@Version("1.7.0")
+@Version("1.8.0")
 @NullMarked
 package org.pinion.common;
 

@@ -16,7 +16,7 @@
  * requests to outside servers.
  */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package org.pinion.common.http;
 

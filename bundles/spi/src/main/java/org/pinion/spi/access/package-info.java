@@ -13,7 +13,7 @@
  */
 /** Who calls an API, what the caller may do, and the audit log. */
 @Export
-@Version("1.7.0")
+@Version("1.8.0")
 @NullMarked
 package org.pinion.spi.access;
 

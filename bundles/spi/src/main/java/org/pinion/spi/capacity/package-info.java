@@ -13,7 +13,7 @@
  */
 /** The sizes of pins, the space of peers, and content that gives way when space is needed. */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 @NullMarked
 package org.pinion.spi.capacity;
 

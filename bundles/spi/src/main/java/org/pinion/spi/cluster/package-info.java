@@ -13,7 +13,7 @@
  */
 /** The cluster service: what APIs and the shell call. */
 @Export
-@Version("1.11.0")
+@Version("1.12.0")
 @NullMarked
 package org.pinion.spi.cluster;
 

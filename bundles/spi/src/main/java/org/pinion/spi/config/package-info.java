@@ -13,7 +13,7 @@
  */
 /** Settings of this peer that are not component properties. */
 @Export
-@Version("1.18.0")
+@Version("1.19.0")
 @NullMarked
 package org.pinion.spi.config;
 

@@ -13,7 +13,7 @@
  */
 /** Where the copies of a pin may be, and how they are moved there. */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 @NullMarked
 package org.pinion.spi.placement;
 

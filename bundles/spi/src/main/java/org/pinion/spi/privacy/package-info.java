@@ -13,7 +13,7 @@
  */
 /** Who may get content, and the marks that record this wherever content rests. */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package org.pinion.spi.privacy;
 

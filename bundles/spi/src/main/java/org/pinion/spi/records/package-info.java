@@ -13,7 +13,7 @@
  */
 /** Small replicated records in named tables, beside the pin set. */
 @Export
-@Version("1.5.0")
+@Version("1.6.0")
 @NullMarked
 package org.pinion.spi.records;
 

@@ -13,7 +13,7 @@
  */
 /** When a pin counts as stored, and waiting for that. */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package org.pinion.spi.stored;
 

@@ -13,7 +13,7 @@
  */
 /** The ledger of claims, and what a feature supplies to keep content for users through it. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.toolkit.claim;
 

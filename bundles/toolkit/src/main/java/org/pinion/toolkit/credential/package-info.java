@@ -13,7 +13,7 @@
  */
 /** Issues, checks, revokes and prunes credentials of any kind in the cluster records. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.toolkit.credential;
 

@@ -13,7 +13,7 @@
  */
 /** Guards: what may refuse a pin or a read, and how enforcement points ask them. */
 @Export
-@Version("1.2.0")
+@Version("1.3.0")
 @NullMarked
 package org.pinion.toolkit.guard;
 

@@ -17,7 +17,7 @@
  * org.pinion.client.catalogue.CommandRun}, and describes commands that only it has in the same way.
  */
 @Export
-@Version("1.8.0")
+@Version("1.9.0")
 @NullMarked
 package org.pinion.client.catalogue;
 

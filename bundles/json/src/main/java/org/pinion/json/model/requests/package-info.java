@@ -13,7 +13,7 @@
  */
 /** The responses of the routes for quotas and the pin requests of users. */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package org.pinion.json.model.requests;
 

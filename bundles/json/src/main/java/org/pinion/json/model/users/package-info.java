@@ -13,7 +13,7 @@
  */
 /** The responses of the routes for users and tokens. */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 @NullMarked
 package org.pinion.json.model.users;
 
