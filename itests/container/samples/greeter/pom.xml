@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.pinion</groupId>
     <artifactId>pinion-component</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath />
   </parent>
 

@@ -14,7 +14,7 @@
 
 # The folder or web site with what ./pinion package made; file:// and a path for one on the hosts themselves.
 dist_url: "" # noqa: var-naming[no-role-prefix]
-ipfs_cluster_version: 0.4.0
+ipfs_cluster_version: 0.5.0
 ipfs_cluster_arch: amd64
 
 # Home of the user ipfs; the peer's folder is .ipfs-cluster in it.
