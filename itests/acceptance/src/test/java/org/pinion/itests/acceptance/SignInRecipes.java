@@ -74,7 +74,7 @@ interface SignInRecipes extends OnTutorialCluster {
 
         try (Browser browser = new Browser(profile)) {
             browser.driver().get(link);
-            browser.awaitText("h1", "Overview");
+            browser.awaitText("main", "Recent activity");
             assertThat(browser.driver().getCurrentUrl()).doesNotContain("sign-in");
             assertThat(browser.run("return JSON.stringify(localStorage)").toString())
                     .doesNotContain(a.operatorToken());
