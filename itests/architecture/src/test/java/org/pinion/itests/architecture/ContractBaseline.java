@@ -23,6 +23,9 @@ import aQute.bnd.service.diff.Diff;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import aQute.bnd.version.Version;
+import aQute.bnd.service.diff.Type;
 import java.util.jar.Manifest;
 
 /** Compares exported packages with bnd's baseline, by the rules of semantic versioning. */
@@ -36,6 +39,15 @@ final class ContractBaseline {
 
     /** Returns a message for each package that is gone, or whose version is too low for its change. */
     static List<String> violations(List<Path> olderBundles, List<Path> newerBundles) throws Exception {
+        return violations(olderBundles, newerBundles, type -> true);
+    }
+
+    /**
+     * The same, but only a break of a documented type needs a new major version. That version keeps every bundle that imports the package
+     * from resolving, which a change of a type that only Pinion uses must not do.
+     */
+    static List<String> violations(List<Path> olderBundles, List<Path> newerBundles, Predicate<String> isDocumented)
+            throws Exception {
         List<Jar> opened = new ArrayList<>();
         try (Processor reporter = new Processor()) {
             Jar older = merge(olderBundles, opened);
@@ -43,12 +55,13 @@ final class ContractBaseline {
             List<String> violations = new ArrayList<>();
             Baseline baseline = new Baseline(reporter, new DiffPluginImpl());
             for (Baseline.Info info : baseline.baseline(newer, older, new Instructions(PACKAGES))) {
+                Version needed = neededVersion(info, isDocumented);
                 if (info.packageDiff.getDelta() == Delta.REMOVED) {
                     violations.add("package " + info.packageName + " is no longer exported, which breaks its users");
-                } else if (info.newerVersion.compareTo(info.suggestedVersion) < 0) {
+                } else if (info.newerVersion.compareTo(needed) < 0) {
                     violations.add("package " + info.packageName + " changed (" + info.packageDiff.getDelta()
                             + "): raise @Version in its package-info.java from " + info.newerVersion + " to "
-                            + info.suggestedVersion + changes(info.packageDiff, "\n  "));
+                            + needed + changes(info.packageDiff, "\n  "));
                 }
             }
             violations.sort(null);
@@ -56,6 +69,15 @@ final class ContractBaseline {
         } finally {
             opened.forEach(Jar::close);
         }
+    }
+
+    private static Version neededVersion(Baseline.Info info, Predicate<String> isDocumented) {
+        boolean breaksOnlyOthers = info.packageDiff.getDelta() == Delta.MAJOR
+                && info.packageDiff.getChildren().stream()
+                        .filter(type -> type.getDelta() == Delta.MAJOR || type.getDelta() == Delta.REMOVED)
+                        .filter(type -> type.getType() != Type.VERSION)
+                        .noneMatch(type -> isDocumented.test(type.getName().replaceFirst("\\$.*", "")));
+        return breaksOnlyOthers ? info.olderVersion.bumpMinor() : info.suggestedVersion;
     }
 
     /** One jar of all bundles, because bnd sees inherited members only if the supertype is in the same jar. */

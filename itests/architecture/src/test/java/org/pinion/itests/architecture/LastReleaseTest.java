@@ -25,6 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,10 @@ class LastReleaseTest {
 
     @Test
     void aContractThatChangedHasTheVersionThatItNeeds() throws Exception {
-        assertThat(ContractBaseline.violations(contracts(release), contracts(Program.distribution())))
+        Set<String> pluginApi = PluginApiTypes.read();
+        Predicate<String> isDocumented = type -> pluginApi.contains(type) || !type.matches("org\\.pinion\\.(spi|toolkit)\\..*");
+
+        assertThat(ContractBaseline.violations(contracts(release), contracts(Program.distribution()), isDocumented))
                 .isEmpty();
     }
 
