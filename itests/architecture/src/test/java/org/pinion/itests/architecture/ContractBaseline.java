@@ -20,12 +20,12 @@ import aQute.bnd.osgi.Jar;
 import aQute.bnd.osgi.Processor;
 import aQute.bnd.service.diff.Delta;
 import aQute.bnd.service.diff.Diff;
+import aQute.bnd.service.diff.Type;
+import aQute.bnd.version.Version;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import aQute.bnd.version.Version;
-import aQute.bnd.service.diff.Type;
 import java.util.jar.Manifest;
 
 /** Compares exported packages with bnd's baseline, by the rules of semantic versioning. */

@@ -56,7 +56,8 @@ class LastReleaseTest {
     @Test
     void aContractThatChangedHasTheVersionThatItNeeds() throws Exception {
         Set<String> pluginApi = PluginApiTypes.read();
-        Predicate<String> isDocumented = type -> pluginApi.contains(type) || !type.matches("org\\.pinion\\.(spi|toolkit)\\..*");
+        Predicate<String> isDocumented =
+                type -> pluginApi.contains(type) || !type.matches("org\\.pinion\\.(spi|toolkit)\\..*");
 
         assertThat(ContractBaseline.violations(contracts(release), contracts(Program.distribution()), isDocumented))
                 .isEmpty();
