@@ -144,7 +144,7 @@
     <feature>pinion-exec</feature>
     <feature>pinion-json</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.config/${project.version}</bundle>
-    <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.spi.config.ClusterConfig,org.pinion.spi.config.ClusterSecretStore,org.pinion.spi.config.LiveConfig,org.pinion.spi.config.PeerFolder,org.pinion.spi.config.Secrets"</capability>
+    <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.spi.config.ClusterConfig,org.pinion.spi.config.ClusterSecretStore,org.pinion.spi.config.LiveConfig,org.pinion.spi.config.PeerFolder,org.pinion.spi.config.Secrets,org.pinion.spi.privacy.LocalPrivacy"</capability>
   </feature>
   <feature name="pinion-events" description="The event log that bundles publish to and read" version="${project.version}">
     <feature>pinion-config</feature>
@@ -280,7 +280,7 @@
     <bundle start-level="70">mvn:org.pinion/org.pinion.allocator.balanced/${project.version}</bundle>
   </feature>
   <feature name="pinion-ipfsconnector-ipfshttp" description="Connector to a Kubo node through its RPC API" version="${project.version}">
-    <details>Also uses, if installed: pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-maintenance-sizes, pinion-maintenance-trash</details>
     <feature>pinion-config</feature>
     <feature>pinion-exec</feature>
     <feature>pinion-toolkit</feature>
@@ -311,7 +311,7 @@
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.placement/${project.version}</bundle>
   </feature>
   <feature name="pinion-maintenance-sizes" description="Sizes of pins, space reservations and the high-water mark" version="${project.version}">
-    <details>Also uses, if installed: pinion-buckets</details>
+    <details>Also uses, if installed: pinion-buckets, pinion-maintenance-trash</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-events</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.maintenance.sizes/${project.version}</bundle>
