@@ -132,7 +132,7 @@ class MembershipModuleTest {
         fakes.consensus.peers.clear();
         fakes.consensus.peers.add(peer(2));
         fakes.executors.advance(Duration.ofSeconds(5));
-        assertThat(shutdowns).containsExactly("now");
+        assertEndsAfterTheGrace();
     }
 
     @Test
@@ -143,6 +143,13 @@ class MembershipModuleTest {
 
         fakes.consensus.peers.clear();
         fakes.consensus.peers.add(peer(2));
+        fakes.executors.advance(Duration.ofSeconds(5));
+        assertEndsAfterTheGrace();
+    }
+
+    /** The remover needs the time to have this peer erase its secrets. */
+    private void assertEndsAfterTheGrace() {
+        assertThat(shutdowns).isEmpty();
         fakes.executors.advance(Duration.ofSeconds(5));
         assertThat(shutdowns).containsExactly("now");
     }

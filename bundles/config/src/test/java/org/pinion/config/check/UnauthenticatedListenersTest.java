@@ -67,8 +67,20 @@ class UnauthenticatedListenersTest {
     }
 
     @Test
-    void namesLoopbackListenersBesideAPasswordUntilEachIsProtected() {
-        PeerDir peer = peer("crdt");
+    void aPasswordOnOneApiProtectsTheOthers() {
+        PeerDir peer = peer("crdt").set("api/ipfsproxy/listen_multiaddress", "\"/ip4/0.0.0.0/tcp/1\"");
+
+        assertThat(warnings(peer)).hasSize(1);
+        assertThat(warnings(peer, "CLUSTER_RESTAPI_BASICAUTHCREDENTIALS", "u:p"))
+                .isEmpty();
+    }
+
+    @Test
+    void namesLoopbackListenersThatAreSetToNoneBesideAPasswordUntilEachIsProtected() {
+        PeerDir peer = peer("crdt")
+                .set("api/ipfsproxy/authentication", "\"none\"")
+                .set("api/pinsvcapi/authentication", "\"none\"");
+        assertThat(warnings(peer)).isEmpty();
         assertThat(warnings(peer, "CLUSTER_RESTAPI_BASICAUTHCREDENTIALS", "u:p"))
                 .hasSize(2)
                 .anyMatch(line -> line.contains("api.ipfsproxy at") && line.contains("/unix"))
@@ -107,7 +119,7 @@ class UnauthenticatedListenersTest {
     }
 
     @Test
-    void requiredAuthenticationCountsLikeAPassword() {
+    void requiredAuthenticationNamesTheOpenListenersBesideIt() {
         assertThat(warnings(peer("crdt").set("api/restapi/authentication", "\"required\"")))
                 .hasSize(2)
                 .noneMatch(line -> line.contains("api.restapi"));

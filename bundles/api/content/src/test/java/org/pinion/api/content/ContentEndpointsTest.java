@@ -146,7 +146,8 @@ class ContentEndpointsTest {
             types.put(name, "text/plain; charset=utf-8");
         }
         for (Map.Entry<String, String> type : types.entrySet()) {
-            HttpResponse<byte[]> response = cluster.get("/content/cat?path=" + page + "&filename=" + type.getKey());
+            String named = type.getKey().isEmpty() ? "" : "&filename=" + type.getKey();
+            HttpResponse<byte[]> response = cluster.get("/content/cat?path=" + page + named);
             assertThat(header(response, "content-type")).as(type.getKey()).isEqualTo(type.getValue());
             boolean isPlayed = type.getValue().matches("(audio|video)/.*");
             assertThat(header(response, "content-security-policy"))

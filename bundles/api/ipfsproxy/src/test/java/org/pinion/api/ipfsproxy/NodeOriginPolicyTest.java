@@ -50,10 +50,18 @@ class NodeOriginPolicyTest {
 
     @Test
     void aBrowserMayOpenAListingButNotACommandThatWrites() throws IOException {
-        assertThat(proxy.ask("GET", REMOVE, "User-Agent: Mozilla/5.0")).startsWith("HTTP/1.1 403");
-        assertThat(proxy.ask("GET", "/api/v0/pin/ls", "User-Agent: Mozilla/5.0"))
+        assertThat(browse("127.0.0.1", REMOVE)).startsWith("HTTP/1.1 403");
+        assertThat(browse("127.0.0.1", "/api/v0/pin/ls"))
                 .startsWith("HTTP/1.1 200")
                 .contains(Memory.TWO.toString());
+        assertThat(browse("app.example", "/api/v0/pin/ls"))
+                .startsWith("HTTP/1.1 403")
+                .contains("allowed_hosts");
+    }
+
+    private String browse(String host, String target) throws IOException {
+        return proxy.raw("GET " + target + " HTTP/1.1\r\nHost: " + host
+                + "\r\nUser-Agent: Mozilla/5.0\r\nConnection: close\r\n\r\n");
     }
 
     @Test
