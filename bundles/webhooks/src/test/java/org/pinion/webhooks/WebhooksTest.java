@@ -138,7 +138,8 @@ class WebhooksTest {
     }
 
     private static List<String> problems(WebhookCluster.Peer peer) {
-        return peer.service(ProblemSource.class).orElseThrow().problems().stream()
+        return peer.all(ProblemSource.class)
+                .flatMap(source -> source.problems().stream())
                 .map(Problem::code)
                 .toList();
     }
