@@ -156,10 +156,20 @@ final class RolloutJob {
                     .map(current -> "it was overtaken by " + current.label());
         }
 
+        /** For a moment after a partition the members seem offline, or put their turns off, and the revision would fail. */
+        private void awaitMembers() {
+            services.readiness()
+                    .poll(
+                            ReadinessCheck.TIMEOUT,
+                            () -> run.isStopping()
+                                    || services.participation().doubt().isEmpty());
+        }
+
         private Optional<String> storeFile() {
             PluginRelease release = revision.release();
             try {
                 if (release != null && revision.rollout().lines().isEmpty()) {
+                    awaitMembers();
                     services.pins().awaitStored(revision, release.cid());
                 }
                 return Optional.empty();
@@ -170,12 +180,7 @@ final class RolloutJob {
 
         /** Returns the failure, if there is one. */
         private Optional<String> roll() {
-            // For a moment after a partition every member would put its turn off, and the revision would fail.
-            services.readiness()
-                    .poll(
-                            ReadinessCheck.TIMEOUT,
-                            () -> run.isStopping()
-                                    || services.participation().doubt().isEmpty());
+            awaitMembers();
             // The plugin may have ended the last coordinator, and must not go on to end the next peer.
             PeerId interrupted = revision.rollout().turn();
             List<MemberState> members = new ArrayList<>(services.participation().members());
