@@ -102,7 +102,10 @@ class BucketWritesTest {
     @ParameterizedTest
     @CsvSource({"CRDT,2", "CRDT,3", "RAFT,2", "RAFT,3"})
     void theSameBytesAreStoredAtOnceBesideADeadHolderOfTheirPin(Mode mode, int maxCopies) {
-        start(mode, 3);
+        cluster = new SimulatedCluster(mode, 1);
+        // Otherwise repair gives the returning peer its copy before the write can.
+        cluster.section("maintenance.repair").put("replace.above.min", false);
+        buckets = new BucketCluster(cluster, 3);
         buckets.open(0).setCopies(2, maxCopies);
         cluster.peer(0).kill();
         cluster.settle();

@@ -285,9 +285,11 @@ class LifecycleTest {
     @Test
     void theRulesCostOneScanOfTheirPrefixesAndThenWhatExpires() {
         start(Mode.CRDT);
+        // The folders differ in content, because the trash's quota looks up a live owner of the content that has ended.
+        List<String> folders = List.of("kept/", "late/", "soon/");
         for (int number = 0; number < 20; number++) {
-            for (String folder : List.of("kept/", "late/", "soon/")) {
-                buckets.put(0, folder + number, 1);
+            for (String folder : folders) {
+                buckets.put(0, folder + number, 1 + folders.indexOf(folder));
             }
         }
         cluster.run(Duration.ofMinutes(5));
