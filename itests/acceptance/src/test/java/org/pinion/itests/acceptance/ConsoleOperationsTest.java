@@ -352,6 +352,9 @@ class ConsoleOperationsTest {
         click("dialog footer .danger");
         browser.awaitText(card(DOOMED), "retired");
 
+        // An earlier case has unpinned content of which no running peer has a copy, so the stopped one might.
+        assertThat(first.ctl("peers", "rm", DOOMED).out()).contains("may have the only copy", "trash empty");
+        first.ctl("trash", "empty");
         first.ctl("peers", "rm", DOOMED).expectSuccess();
         assertThat(first.ctl("peers", "ls").expectSuccess()).doesNotContain(DOOMED);
     }

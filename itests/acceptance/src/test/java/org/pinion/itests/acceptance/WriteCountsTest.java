@@ -304,8 +304,12 @@ class WriteCountsTest {
     /** The counts since the start. Both ends count a stream. A message is one write to a stream, which can carry a batch. */
     private Work work() throws IOException, InterruptedException {
         List<String> metrics = new ArrayList<>();
-        for (int port : metricsPorts) {
-            metrics.addAll(Rest.send("GET", port, "/metrics").body().lines().toList());
+        for (int peer = 0; peer < PEERS; peer++) {
+            String token = peers.cluster.peer(peer).operatorToken();
+            metrics.addAll(Rest.send("GET", metricsPorts.get(peer), "/metrics", token)
+                    .body()
+                    .lines()
+                    .toList());
         }
         return new Work(
                 sum(metrics, "pinion_network_streams_total") / 2,
