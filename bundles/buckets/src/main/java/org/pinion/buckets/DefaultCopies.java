@@ -19,8 +19,7 @@ import org.pinion.buckets.api.Bucket;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.toolkit.internal.Members;
-import org.pinion.toolkit.internal.StorageRule;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
@@ -40,16 +39,16 @@ final class DefaultCopies {
     private static final int PAGE = 100;
 
     private final BucketTables tables;
-    private final Part<Members> members;
+    private final Part<PinStorage> stored;
 
     DefaultCopies(BucketTables tables, Parts parts) {
         this.tables = tables;
-        members = parts.of(Members.class);
+        stored = parts.of(PinStorage.class);
     }
 
     void start(Parts parts, Executors executors) {
         Job job = Job.define("buckets.copies", JobScope.ONE_PEER, parts, executors)
-                .needs(tables.buckets().storage(), members)
+                .needs(tables.buckets().storage(), stored)
                 .debounce(Duration.ofSeconds(1))
                 .build(run -> step());
         tables.buckets().listen(key -> job.wake());
@@ -58,7 +57,7 @@ final class DefaultCopies {
 
     /** The minimum of a new bucket. */
     int minimum() {
-        return StorageRule.safeCopies(members.get().snapshot());
+        return stored.get().safeCopies();
     }
 
     /** Raises the minimum of a bucket that the cluster has outgrown, and returns whether it has. */

@@ -60,4 +60,9 @@ public final class RecordCalls {
     public InputStream backup() {
         return calls.request("GET", "/records/export").bytes();
     }
+
+    /** The lines of {@code ClusterClient.exportState} and then those of {@link #backup}, of one moment. The caller closes the stream. */
+    public InputStream backupWithPins() {
+        return calls.request("GET", "/state/backup").bytes();
+    }
 }

@@ -14,9 +14,11 @@
 package org.pinion.state;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -30,6 +32,7 @@ import org.pinion.json.model.records.RecordTable;
 import org.pinion.json.model.records.RecordsStatus;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -45,18 +48,22 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.SavedRecord;
+import org.pinion.spi.records.StateExports;
+import org.pinion.spi.records.StateSnapshot;
 import org.pinion.toolkit.internal.RestoreCheck;
 import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.internal.SecretRecovery;
-import org.pinion.toolkit.internal.UnsealedSecrets;
 
 /** Lets administrators read, export and import the cluster records of any consensus. */
-@Component(name = "org.pinion.state.records.endpoints", service = EndpointProvider.class)
-public final class RecordEndpoints implements EndpointProvider {
+@Component(name = "org.pinion.state.records.endpoints", service = {EndpointProvider.class, StateExports.class})
+public final class RecordEndpoints implements EndpointProvider, StateExports {
     private static final String TAG = "records";
     private static final int PREVIEW_CHARS = 80;
     private static final String UNSUPPORTED =
             "the consensus component is not running or has no cluster records; crdt and raft provide them";
+
+    /** The one table that can have a secret in plain text. All other secrets are sealed or hashed. */
+    private static final String WEBHOOKS = "webhooks";
 
     private final Parts parts;
     private final Part<ClusterRecords> records;
@@ -111,15 +118,15 @@ public final class RecordEndpoints implements EndpointProvider {
                                 .column("SIZE", "bytes:size")
                                 .column("VALUE", "preview"))
                         .completedBy((self, builder) -> builder.sensitiveIf(
-                                        UnsealedSecrets.REASON,
-                                        request -> request.variable("table").equals(UnsealedSecrets.TABLE)
-                                                && UnsealedSecrets.existIn(self.records()))
+                                        UNSEALED,
+                                        request -> request.variable("table").equals(WEBHOOKS)
+                                                && self.hasUnsealedSecrets())
                                 .json(self::list)),
                 Endpoint.get("RecordsExport", "/records/export", "Exports all cluster records")
                         .tag(TAG)
                         .response(exported)
                         .completedBy((self, builder) -> builder.sensitiveIf(
-                                        UnsealedSecrets.REASON, request -> UnsealedSecrets.existIn(self.records()))
+                                        UNSEALED, request -> self.hasUnsealedSecrets())
                                 .json(call -> SavedRecord.all(self.records()).map(RecordEndpoints::export))),
                 Endpoint.post("RecordsImport", "/records/import", "Adds and updates exported cluster records")
                         .tag(TAG)
@@ -131,6 +138,20 @@ public final class RecordEndpoints implements EndpointProvider {
                         .request(exported)
                         .response(Documents.json(ImportedRecords.class))
                         .jsonOf(RecordEndpoints::importRecords));
+    }
+
+    @Override
+    public StateSnapshot snapshot(Supplier<Cursor<Pin>> pins) {
+        return StateSnapshot.of(records(), pins);
+    }
+
+    @Override
+    public boolean hasUnsealedSecrets() {
+        return !records()
+                .scan(WEBHOOKS, "")
+                .filter(record -> new String(record.value(), StandardCharsets.UTF_8).contains("whsec_"))
+                .take(1)
+                .isEmpty();
     }
 
     private ClusterRecords records() {

@@ -229,7 +229,7 @@ final class RemovedSecrets {
                         .forEach(what -> lines.add("Not replaced: " + what + "."));
         if (!local.part(ClusterConfig.class).get().privacy().swarm().isEmpty()) {
             lines.add(
-                    "Not replaced: the swarm key, which other IPFS nodes may share; change ipfs_connector.embedded.swarm_key on all of them.");
+                    "Not replaced: the swarm key, which other IPFS nodes may share; change ipfs_connector.embedded.swarm_key in the service.json of each peer, and the key of those nodes.");
         }
         lines.add(
                 "Not replaced: any passwords and tokens in its service.json or environment, such as the token \"initial\".");

@@ -21,8 +21,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.placement.PlacementRules;
 
 /** Decides what an existing pin becomes when a request is merged into it. Pure. */
 final class MergeRules {
@@ -68,6 +68,6 @@ final class MergeRules {
     }
 
     static boolean hasSameRules(PinOptions one, PinOptions other) {
-        return UploadTerms.rules(one).equals(UploadTerms.rules(other));
+        return PlacementRules.of(one).equals(PlacementRules.of(other));
     }
 }

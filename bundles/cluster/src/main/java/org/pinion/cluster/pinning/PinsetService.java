@@ -41,7 +41,6 @@ import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.consensus.PinWrite;
@@ -55,6 +54,7 @@ import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.guard.GuardAbsentException;
+import org.pinion.toolkit.internal.UploadTerms;
 
 /** Implements {@link Pinset} and {@link PinMerger}: the operator's commands, which change only the operator's terms. */
 public final class PinsetService implements Pinset, PinMerger, PinReplacer, InlineCapable {

@@ -21,10 +21,13 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.stored.OwnTerms;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
+import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.StorageRule;
 import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
@@ -34,6 +37,7 @@ public final class PinStorageService implements PinStorage {
     private static final Duration MAX_STEP = Duration.ofHours(1);
 
     private final Executors executors;
+    private final Part<Members> members;
     private final Queries queries;
     private final Dormant<StorageWatcher> watcher;
     private final Dormant<CopySubscriptions> subscriptions;
@@ -41,6 +45,7 @@ public final class PinStorageService implements PinStorage {
     /** The service ends with the peer's parts. */
     public PinStorageService(LocalPeer peer) {
         executors = peer.executors();
+        members = peer.part(Members.class);
         queries = new Queries(peer.parts());
         watcher = new Dormant<>(() -> new StorageWatcher(peer, queries));
         subscriptions = new Dormant<>(() -> new CopySubscriptions(peer, queries));
@@ -84,6 +89,11 @@ public final class PinStorageService implements PinStorage {
         var unused = result.whenComplete((status, failure) -> watch.close());
         follow(new Wait(cid, timeout, executors.nanoTime(), watch, result));
         return result;
+    }
+
+    @Override
+    public int safeCopies() {
+        return StorageRule.safeCopies(members.get().snapshot());
     }
 
     private record Wait(

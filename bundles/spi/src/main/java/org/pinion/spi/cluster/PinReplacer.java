@@ -26,7 +26,7 @@ public interface PinReplacer {
     CompletionStage<PinMerger.Result> replace(Pin pin);
 
     /**
-     * Pins content that the caller has uploaded. An existing pin keeps what {@link UploadTerms} says.
+     * Pins content that the caller has uploaded. An existing pin loses none of its terms.
      *
      * @param merge fills in the options that the upload leaves empty; null if these stand for the defaults
      */

@@ -13,6 +13,8 @@
  */
 package org.pinion.spi.placement;
 
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.ClusterException;
@@ -27,6 +29,13 @@ import org.pinion.spi.PinOptions;
 public interface PlacementRules {
     /** The start of the metadata keys that hold the rules of a pin. */
     String METADATA_PREFIX = "pinion.placement.";
+
+    /** The metadata entries of a pin that are its own rules. */
+    static Map<String, String> of(PinOptions options) {
+        Map<String, String> rules = new TreeMap<>(options.metadata());
+        rules.keySet().removeIf(key -> !key.startsWith(METADATA_PREFIX));
+        return rules;
+    }
 
     /** Whether there are rules for pins that have none of their own. */
     boolean hasDefaults();

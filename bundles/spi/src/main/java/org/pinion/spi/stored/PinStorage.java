@@ -44,4 +44,7 @@ public interface PinStorage {
 
     /** As {@link #whenStored(Cid, Duration)}, for the terms of one owner. A write waits in this way. */
     CompletionStage<StorageStatus> whenStored(Cid cid, OwnTerms terms, Duration timeout);
+
+    /** The copies that a success needs unless its user has chosen a minimum: two, or one in a cluster of one member. */
+    int safeCopies();
 }

@@ -34,7 +34,6 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
-import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
@@ -42,6 +41,7 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.PlacementRules;
+import org.pinion.toolkit.internal.UploadTerms;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -44,12 +44,11 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.SavedRecord;
+import org.pinion.spi.records.StateExports;
 import org.pinion.spi.records.StateSnapshot;
 import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.internal.ClusterPrivacy;
-import org.pinion.toolkit.internal.UnsealedSecrets;
 
 /** The pin set as a whole: saved, and brought back. */
 final class StateRoutes {
@@ -63,7 +62,7 @@ final class StateRoutes {
     private final Part<History> history;
     private final Part<ClusterPrivacy> privacy;
     private final Part<PinState> state;
-    private final Part<ClusterRecords> records;
+    private final Part<StateExports> exports;
     private final Executors executors;
 
     StateRoutes(Parts parts, Executors executors) {
@@ -72,7 +71,7 @@ final class StateRoutes {
         history = parts.of(History.class);
         privacy = parts.of(ClusterPrivacy.class);
         state = parts.of(PinState.class);
-        records = parts.of(ClusterRecords.class);
+        exports = parts.of(StateExports.class);
         this.executors = executors;
     }
 
@@ -93,7 +92,7 @@ final class StateRoutes {
                         .permission(Permission.ADMIN)
                         .response(Payload.lines(ApiSchema.oneOf(Schemas.PIN, Documents.schema(ExportedRecord.class))))
                         .completedBy((self, builder) -> builder.sensitiveIf(
-                                        UnsealedSecrets.REASON, request -> UnsealedSecrets.existIn(self.records.now()))
+                                        StateExports.UNSEALED, request -> self.exports.get().hasUnsealedSecrets())
                                 .raw(self::exportWithRecords)),
                 Endpoint.post("StateImport", "/state", "Imports pins; the last line of the response is the result")
                         .tag(Tags.PINION)
@@ -137,19 +136,12 @@ final class StateRoutes {
     }
 
     private CompletionStage<Void> exportWithRecords(Exchange exchange) {
-        ClusterRecords present = records.now();
-        if (present == null) {
-            throw new ClusterException(
-                    ErrorCode.NOT_SUPPORTED,
-                    "the consensus component is not running or has no cluster records; GET /state exports the pins");
-        }
-
         BiConsumer<JsonBuffer, Pin> pinLine = pinLine();
         PinState pins = state.get();
         return Replies.lines(
                 executors,
                 Legacy.unwanted(exchange),
-                pinsThenRecords(StateSnapshot.of(present, () -> pins.list(null))),
+                pinsThenRecords(exports.get().snapshot(() -> pins.list(null))),
                 (out, line) -> {
                     if (line instanceof Pin pin) {
                         pinLine.accept(out, pin);

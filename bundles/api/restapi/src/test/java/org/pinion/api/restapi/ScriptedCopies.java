@@ -45,6 +45,11 @@ final class ScriptedCopies implements PinStorage {
     }
 
     @Override
+    public int safeCopies() {
+        return 2;
+    }
+
+    @Override
     public StorageWatch watch(Cid cid) {
         return watch(cid, OwnTerms.SHARED);
     }

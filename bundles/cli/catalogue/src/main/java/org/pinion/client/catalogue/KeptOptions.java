@@ -20,8 +20,8 @@ import java.util.Map;
 import org.pinion.client.ApiException;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.owner.PinTerms;
+import org.pinion.spi.placement.PlacementRules;
 
 /** Reports the options of an add that have not taken effect, because a pin had its content already. */
 final class KeptOptions {
@@ -46,7 +46,7 @@ final class KeptOptions {
         // The name of a version stands for its content whichever name the pin shows.
         String name = call.flag("replace") ? "" : asked.name();
         Instant end = asked.expireAt();
-        Map<String, String> rules = UploadTerms.rules(asked);
+        Map<String, String> rules = PlacementRules.of(asked);
         if (name.isEmpty() && end == null && asked.replicationMax() == 0 && rules.isEmpty()) {
             return List.of();
         }
@@ -68,7 +68,7 @@ final class KeptOptions {
         if (asked.replicationMax() != 0 && max != asked.replicationMax()) {
             kept.add(max < 0 ? "its copies on every peer" : "its " + max + " copies");
         }
-        if (!UploadTerms.rules(stored).keySet().containsAll(rules.keySet())) {
+        if (!PlacementRules.of(stored).keySet().containsAll(rules.keySet())) {
             kept.add("its placement");
         }
         return kept;

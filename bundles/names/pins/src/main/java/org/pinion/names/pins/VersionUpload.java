@@ -28,9 +28,9 @@ import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.UploadTerms;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.internal.QuotaAwareTarget;
+import org.pinion.toolkit.internal.UploadTerms;
 import org.pinion.toolkit.internal.VersionedAdder;
 
 /** One add whose root becomes the new version of a name instead of a pin of its caller. For one thread; blocks. */

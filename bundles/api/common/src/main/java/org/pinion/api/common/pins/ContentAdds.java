@@ -79,7 +79,7 @@ public final class ContentAdds {
         var unused = adder.get(caller);
     }
 
-    /** Makes the caller an owner. An earlier pin of the same content keeps what {@link org.pinion.spi.cluster.UploadTerms} says. */
+    /** Makes the caller an owner. An earlier pin of the same content keeps what {@link org.pinion.toolkit.internal.UploadTerms} says. */
     public Cid pin(Upload upload) throws IOException {
         return run(adder.get(upload.caller), upload);
     }

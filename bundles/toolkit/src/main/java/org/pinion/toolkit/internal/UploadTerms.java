@@ -11,12 +11,13 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.spi.cluster;
+package org.pinion.toolkit.internal;
 
 import java.util.Map;
 import java.util.TreeMap;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.placement.PlacementRules;
 
@@ -37,10 +38,10 @@ public final class UploadTerms {
             metadata.remove(PinMerge.PATH_KEY);
         }
         metadata.putAll(upload.metadata());
-        Map<String, String> rules = rules(stored);
+        Map<String, String> rules = PlacementRules.of(stored);
         // Placement rules and copies on every peer exclude each other, so the pin keeps the one that it has.
         if (!rules.isEmpty() || stored.replicationMin() < 0) {
-            metadata.keySet().removeIf(UploadTerms::isRule);
+            metadata.keySet().removeAll(PlacementRules.of(upload).keySet());
             metadata.putAll(rules);
             terms = terms.min() < 0 ? terms.replicatedAs(PinTerms.of(stored)) : terms;
         }
@@ -57,21 +58,10 @@ public final class UploadTerms {
      */
     public static PinOptions beside(PinOptions shared, PinOptions upload) {
         PinOptions.Builder kept = upload.toBuilder().name(upload.name().isEmpty() ? shared.name() : upload.name());
-        Map<String, String> rules = rules(shared);
+        Map<String, String> rules = PlacementRules.of(shared);
         if (!rules.isEmpty()) {
             kept.replication(shared.replicationMin(), shared.replicationMax()).metadata(rules);
         }
         return over(kept.build(), upload);
-    }
-
-    /** The metadata entries that are placement rules. */
-    public static Map<String, String> rules(PinOptions options) {
-        Map<String, String> rules = new TreeMap<>(options.metadata());
-        rules.keySet().removeIf(key -> !isRule(key));
-        return rules;
-    }
-
-    private static boolean isRule(String key) {
-        return key.startsWith(PlacementRules.METADATA_PREFIX);
     }
 }
