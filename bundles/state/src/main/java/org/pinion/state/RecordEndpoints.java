@@ -55,7 +55,9 @@ import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.internal.SecretRecovery;
 
 /** Lets administrators read, export and import the cluster records of any consensus. */
-@Component(name = "org.pinion.state.records.endpoints", service = {EndpointProvider.class, StateExports.class})
+@Component(
+        name = "org.pinion.state.records.endpoints",
+        service = {EndpointProvider.class, StateExports.class})
 public final class RecordEndpoints implements EndpointProvider, StateExports {
     private static final String TAG = "records";
     private static final int PREVIEW_CHARS = 80;
@@ -119,8 +121,8 @@ public final class RecordEndpoints implements EndpointProvider, StateExports {
                                 .column("VALUE", "preview"))
                         .completedBy((self, builder) -> builder.sensitiveIf(
                                         UNSEALED,
-                                        request -> request.variable("table").equals(WEBHOOKS)
-                                                && self.hasUnsealedSecrets())
+                                        request ->
+                                                request.variable("table").equals(WEBHOOKS) && self.hasUnsealedSecrets())
                                 .json(self::list)),
                 Endpoint.get("RecordsExport", "/records/export", "Exports all cluster records")
                         .tag(TAG)

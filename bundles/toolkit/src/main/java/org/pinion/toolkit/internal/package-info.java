@@ -13,7 +13,7 @@
  */
 /** Connects Pinion's own bundles. It is not a contract, and may change in any release. */
 @Export
-@Version("0.9.0")
+@Version("0.10.0")
 @NullMarked
 package org.pinion.toolkit.internal;
 

@@ -62,7 +62,9 @@ class ProblemCodesPageTest {
             String source = Files.readString(file);
             if (file.endsWith("ProblemCodes.java")) {
                 codes.addAll(matches(CONSTANT, source));
-            } else if (DEALS_WITH_PROBLEMS.matcher(source).find() || file.endsWith("DamagedLogs.java") || file.endsWith("RecoveredBlocks.java")) {
+            } else if (DEALS_WITH_PROBLEMS.matcher(source).find()
+                    || file.endsWith("DamagedLogs.java")
+                    || file.endsWith("RecoveredBlocks.java")) {
                 codes.addAll(matches(HYPHENATED_LITERAL, source));
             }
         }

@@ -92,7 +92,8 @@ final class StateRoutes {
                         .permission(Permission.ADMIN)
                         .response(Payload.lines(ApiSchema.oneOf(Schemas.PIN, Documents.schema(ExportedRecord.class))))
                         .completedBy((self, builder) -> builder.sensitiveIf(
-                                        StateExports.UNSEALED, request -> self.exports.get().hasUnsealedSecrets())
+                                        StateExports.UNSEALED,
+                                        request -> self.exports.get().hasUnsealedSecrets())
                                 .raw(self::exportWithRecords)),
                 Endpoint.post("StateImport", "/state", "Imports pins; the last line of the response is the result")
                         .tag(Tags.PINION)
