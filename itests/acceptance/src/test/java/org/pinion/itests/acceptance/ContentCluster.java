@@ -80,7 +80,7 @@ final class ContentCluster implements AutoCloseable {
         this.raft = raft;
         this.settings = settings;
         for (int i = 0; i < count; i++) {
-            peers.add(create());
+            peers.add(create(TestCluster.SECRET));
         }
         peers.forEach(peer -> peer.knows(peers));
         if (raft) {
@@ -104,10 +104,10 @@ final class ContentCluster implements AutoCloseable {
         awaitHealthy();
     }
 
-    private TestPeer create() {
+    private TestPeer create(String secret) {
         String name = "peer" + rpcPorts.size();
         int rpc = TestPeer.freePort();
-        TestPeer peer = new TestPeer(name, folder.resolve(name)).init(TestCluster.SECRET, json -> {
+        TestPeer peer = new TestPeer(name, folder.resolve(name)).init(secret, json -> {
             if (raft) {
                 TestPeer.useRaft(json);
             }
@@ -125,10 +125,12 @@ final class ContentCluster implements AutoCloseable {
         return this;
     }
 
-    /** Starts one more peer. */
+    /** Starts one more peer. A removal ends the admission by the secret and may replace it, so a member gives its own and trusts the peer. */
     TestPeer join() {
-        TestPeer peer = create();
+        TestPeer peer = create(
+                peers.get(0).configuration().requiredAt("/cluster/secret").asText());
         peer.knows(peers);
+        peers.get(0).ctl("peers", "trust", peer.id()).expectSuccess();
         peer.start("--bootstrap", peers.get(0).clusterAddress());
         changedSettings.forEach((key, value) -> set(peer, key, value));
         peers.add(peer);

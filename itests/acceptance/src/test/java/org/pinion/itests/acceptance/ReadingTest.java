@@ -106,8 +106,10 @@ class ReadingTest {
                 ipfs-cluster-ctl get 'My site'
                 diff -r --no-dereference 'My site' '%1$s'
                 ipfs-cluster-ctl cat 'My site/large.bin' | cmp - '%1$s/large.bin'
-                ipfs-cluster-ctl get --car -o - 'My site' | ipfs-cluster-ctl add --format car -Q --name again \\
-                    --rmin 1 --rmax 1 --allocations %2$s - > /dev/null
+                cid=$(ipfs-cluster-ctl get --car -o - 'My site' | ipfs-cluster-ctl add --format car -Q \\
+                    --rmin 1 --rmax 1 --allocations %2$s -)
+                # An upload keeps the name of the pin that it equals.
+                ipfs-cluster-ctl pin add --no-status --name again --rmin 1 --rmax 1 --allocations %2$s "$cid" > /dev/null
                 """.formatted(site, holder.id())).expectSuccess();
         awaitName("again");
         Path copy = folder.resolve("from-the-shell");

@@ -227,14 +227,15 @@ final class SharedContentScenario {
         cluster.await(
                 "the brief request expires",
                 () -> client.send(users, "GET", "/allocations/" + brief.cid()).status() == 404 ? "" : "not yet");
+        // The collection empties the trash through the REST API, without a credential.
+        users.service("shell", "-c", "cluster:config-set api.restapi.authentication none")
+                .expectSuccess();
 
         cluster.collectGarbage();
         for (Content content : all) {
             awaitOwners(content, "request", besides(users));
             assertThat(cluster.holders(content)).as(cluster::logs).hasSizeGreaterThanOrEqualTo(COPIES);
         }
-        users.service("shell", "-c", "cluster:config-set api.restapi.authentication none")
-                .expectSuccess();
     }
 
     private void aPeerAnHourAheadIsNamedKeepsItsPinsAndDiesLikeAnyOther(TestPeer ahead) throws Exception {
