@@ -166,6 +166,8 @@ public final class ${className}Connector implements IpfsConnector {
             HttpURLConnection connection =
                     (HttpURLConnection) URI.create(node + "/api/v0/" + command).toURL().openConnection();
             connection.setRequestMethod("POST");
+            // With this agent, the embedded node of another peer keeps the pins out of its own cluster.
+            connection.setRequestProperty("User-Agent", "pinion/${name}");
             connection.setConnectTimeout(10_000);
             if (connection.getResponseCode() != 200) {
                 try (InputStream error = connection.getErrorStream()) {
