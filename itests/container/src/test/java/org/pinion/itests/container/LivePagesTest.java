@@ -89,8 +89,11 @@ class LivePagesTest {
                 example.runIn(peer);
             }
             if (example.command().endsWith("api.gateway '{}'")) {
-                assertThat(Rest.send("GET", gatewayPort, "/ipfs/bafkqablmmf2gk4q"))
-                        .isEqualTo(new Rest.Answer(200, "later"));
+                // A gateway with the defaults serves only what the cluster pins.
+                String cid = "bafkqablmmf2gk4q";
+                peer.ctl("pin", "add", "--wait", cid).expectSuccess();
+                assertThat(Rest.send("GET", gatewayPort, "/ipfs/" + cid)).isEqualTo(new Rest.Answer(200, "later"));
+                peer.ctl("pin", "rm", "--wait", cid).expectSuccess();
             } else if (example.command().endsWith("unset --peer berlin api.gateway")) {
                 Await.until("the gateway is closed", LIMIT, () -> gatewayListens() ? "it listens" : "", peer::log);
             }
