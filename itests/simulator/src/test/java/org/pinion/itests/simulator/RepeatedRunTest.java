@@ -36,16 +36,17 @@ class RepeatedRunTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 RandomRun.class.getName()));
-        List<String> steps = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
         for (long seed = 0; seed < 8; seed++) {
             command.add(Long.toString(seed));
-            steps.addAll(RandomRun.run(seed));
+            // A step that quotes a notice can have several lines.
+            RandomRun.run(seed).stream().flatMap(String::lines).forEach(lines::add);
         }
         Process other = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try (BufferedReader output = other.inputReader(StandardCharsets.UTF_8)) {
-            assertThat(output.lines()).containsExactlyElementsOf(steps);
+            assertThat(output.lines()).containsExactlyElementsOf(lines);
         } finally {
             other.destroy();
         }
