@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
@@ -37,7 +38,7 @@ class PublishedSiteTest {
     @TempDir
     Path folder;
 
-    private List<String> publish(TestPeer peer, String heading) throws IOException {
+    private List<String> publish(TestPeer peer, String heading, String... options) throws IOException {
         Path site = Files.createDirectories(folder.resolve("dist"));
         // The absolute path works only where the site has an origin of its own.
         Files.writeString(site.resolve("index.html"), "<h1></h1><script src='/app.js'></script>");
@@ -46,7 +47,8 @@ class PublishedSiteTest {
         Files.writeString(site.resolve("about.html"), "about");
         Files.writeString(site.resolve("404.html"), "missing");
         Files.writeString(site.resolve(".env"), "secret");
-        return peer.ctl("publish", site.toString(), "--name", "blog", "--ttl", "0s")
+        Stream<String> command = Stream.of("publish", site.toString(), "--name", "blog", "--ttl", "0s");
+        return peer.ctl(Stream.concat(command, Stream.of(options)).toArray(String[]::new))
                 .expectSuccess()
                 .lines()
                 .toList();
@@ -125,7 +127,9 @@ class PublishedSiteTest {
     private void assertAnAddressInGatewayUrlIsKept(TestPeer peer, String gateway, String path) throws IOException {
         try (ChangedSettings settings = new ChangedSettings()) {
             settings.set(peer, "api.webui.gateway_url", gateway);
-            assertThat(publish(peer, "third")).endsWith("link: " + gateway + path + "/", path);
+            // The other member is stopped, so there can be only one copy.
+            assertThat(publish(peer, "third", "--min-copies", "1", "--max-copies", "2"))
+                    .endsWith("link: " + gateway + path + "/", path);
         }
     }
 }

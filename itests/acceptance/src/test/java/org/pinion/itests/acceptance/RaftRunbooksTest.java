@@ -410,7 +410,8 @@ class RaftRunbooksTest {
                 () -> peer.get("/records").body().contains("\"writable\":true") ? "" : "not yet",
                 peer::log);
         peer.bash("echo '{\"table\":\"notes\",\"key\":\"" + key + "\",\"value\":\"aGVsbG8=\"}' |"
-                        + " curl -fsS --data-binary @- http://127.0.0.1:" + peer.apiPort() + "/records/import")
+                        + " curl -fsS --oauth2-bearer $(cat operator.token) --data-binary @- http://127.0.0.1:"
+                        + peer.apiPort() + "/records/import")
                 .expectSuccess();
     }
 

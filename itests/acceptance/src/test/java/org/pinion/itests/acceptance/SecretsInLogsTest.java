@@ -166,6 +166,7 @@ class SecretsInLogsTest {
                 .isEqualTo(502);
         succeed("GET", "/webhooks", "");
         succeed("GET", "/records/tables/webhooks", "");
+        succeed("GET", "/records/export", "");
 
         String key = Base64.getEncoder()
                 .encodeToString(PrivateKey.generate(KeyType.ED25519).marshal());
