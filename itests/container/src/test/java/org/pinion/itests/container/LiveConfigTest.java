@@ -205,7 +205,8 @@ class LiveConfigTest {
         done("config:edit org.pinion.config.cluster; config:property-set replication.factor.min 1;"
                 + " config:property-set replication.factor.max 1; config:update");
         until("pins get one copy", () -> {
-            JsonNode pin = peer.ctlJson("pin", "ls", pinned("one copy"));
+            // The same content would keep the copies that it got before the change.
+            JsonNode pin = peer.ctlJson("pin", "ls", pinned("one copy " + System.nanoTime()));
             return pin.path("replication_factor_max").asInt() == 1 ? "" : pin.toString();
         });
         assertThat(shell(
