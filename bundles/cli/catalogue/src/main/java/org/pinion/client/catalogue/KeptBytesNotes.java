@@ -16,6 +16,7 @@ package org.pinion.client.catalogue;
 import java.util.List;
 import org.pinion.client.ApiException;
 import org.pinion.json.model.gc.PeerKeptBytes;
+import org.pinion.json.model.overview.ClusterOverview;
 import org.pinion.spi.RepoGc;
 
 /** Shows what a garbage collection has kept. It uses standard error, because scripts read the reference's format from standard output. */
@@ -34,14 +35,33 @@ final class KeptBytesNotes {
                     .filter(row -> !row.kind().equals(PeerKeptBytes.NONE))
                     .flatMap(row -> row.message().lines())
                     .forEach(run::note);
-            return rows.stream()
+            List<PeerKeptBytes> skipped = rows.stream()
                     .filter(row ->
                             results.stream().noneMatch(result -> row.peer().equals(result.peer())))
+                    .toList();
+            return withoutFollowers(run, skipped).stream()
                     .map(PeerKeptBytes::peername)
                     .toList();
         } catch (ApiException e) {
             run.note("The peers may keep unpinned content: " + e.getMessage());
             return List.of();
+        }
+    }
+
+    /** Only its volunteer collects a follower's garbage, so leaving it out is no failure. A peer of unknown role stays. */
+    private static List<PeerKeptBytes> withoutFollowers(ClientRun run, List<PeerKeptBytes> skipped) {
+        if (skipped.isEmpty()) {
+            return skipped;
+        }
+        try {
+            ClusterOverview cluster = run.client().overview();
+            return skipped.stream()
+                    .filter(row -> cluster.followers() == 0
+                            || cluster.members().stream()
+                                    .anyMatch(member -> member.peer().equals(row.peer())))
+                    .toList();
+        } catch (ApiException e) {
+            return skipped;
         }
     }
 }
