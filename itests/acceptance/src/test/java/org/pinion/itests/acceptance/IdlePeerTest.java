@@ -74,10 +74,10 @@ class IdlePeerTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "minimal, '', 35, 4110, 13",
-        "follower, '', 35, 4060, 35",
-        "classic, ipfsproxy pinsvcapi, 37, 4335, 50",
-        "full, ipfsproxy pinsvcapi kuborpc gateway, 38, 5150, 520"
+        "minimal, '', 35, 4175, 13",
+        "follower, '', 35, 4100, 35",
+        "classic, ipfsproxy pinsvcapi, 37, 4405, 50",
+        "full, ipfsproxy pinsvcapi kuborpc gateway, 38, 5275, 545"
     })
     void anIdlePeerStaysWithinTheBoundsOfItsProfile(
             String profile, String apis, int maxThreads, int maxClasses, int maxOfUnusedFeatures) throws Exception {

@@ -65,6 +65,19 @@ class KeptContentTest {
         return content;
     }
 
+    /** Another small add also goes to a second peer if its holder is slow, and both then keep its blocks for an hour. */
+    private ContentCluster.Content streamTo(TestPeer holder) throws IOException {
+        byte[] bytes = new byte[50_000];
+        RANDOM.nextBytes(bytes);
+        String file = Files.write(folder.resolve("streamed"), bytes).toString();
+        String cid = holder.ctl("add", "-Q", "--local", "--rmin=1", "--rmax=1", "--allocations=" + holder.id(), file)
+                .expectSuccess()
+                .strip();
+        ContentCluster.Content content = new ContentCluster.Content(cid, bytes);
+        cluster.awaitReplicated(content);
+        return content;
+    }
+
     private static void abandonAnUpload(TestPeer peer, boolean needsToken, ContentCluster.Content content)
             throws Exception {
         HttpRequest.Builder lookup = HttpRequest.newBuilder(
@@ -114,7 +127,7 @@ class KeptContentTest {
         cluster = ContentCluster.of(raft ? shared.raft() : shared.crdt(), folder);
         TestPeer a = cluster.peer(0);
         TestPeer b = cluster.peer(1);
-        ContentCluster.Content leased = addAt(b);
+        ContentCluster.Content leased = streamTo(b);
         ContentCluster.Content wanted = addAt(b);
         abandonAnUpload(a, raft, leased);
         a.ctl("pin", "rm", "--wait", leased.cid()).expectSuccess();
