@@ -15,6 +15,7 @@ package org.pinion.api.restapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,6 +56,9 @@ import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.names.ObjectNames;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.records.StateExports;
+import org.pinion.spi.records.StateSnapshot;
+import org.pinion.spi.state.PinState;
 import org.pinion.toolkit.internal.UnderReplicatedPins;
 import org.pinion.toolkit.internal.UploadLookups;
 
@@ -113,6 +117,18 @@ class GeneratedClientTest {
         api.services.put(
                 UploadLookups.class,
                 (caller, lookup) -> new FoundBlocks(List.of(new FoundBlocks.Result(true, lookup.blocks())), List.of()));
+        api.services.put(PinState.class, stub(PinState.class, Map.of("list", after -> api.cluster.list(null))));
+        api.services.put(StateExports.class, new StateExports() {
+            @Override
+            public StateSnapshot snapshot(Supplier<Cursor<Pin>> pins) {
+                return new StateSnapshot(pins.get(), Cursor.empty());
+            }
+
+            @Override
+            public boolean hasUnsealedSecrets() {
+                return false;
+            }
+        });
         api.services.put(PeerNames.class, new NoMembers());
         api.services.put(ObjectNames.class, new OneObject());
         api.services.put(UnderReplicatedPins.class, new UnderReplicatedPins() {

@@ -64,6 +64,7 @@ for operation in ("recover_all", "sync_all"):
 exported = call("state_export")
 assert len(lines(models.Pin, exported)) == 2
 assert lines(models.Imported, call("state_import", body=upload(exported), dry_run=True))[-1].done
+assert len(lines(models.Pin, call("state_backup"))) == 2
 assert call("state_compact", dry_run=True).changes == 7
 for operation in ("bulk_unpin", "bulk_pin"):
     results = lines(models.BulkResult, call(operation, body=upload(f'"{one}"\n{{"cid":"{two}"}}\n')))

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import org.h2.mvstore.MVStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.contract.DatastoreContract;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestFolder;
@@ -99,7 +100,7 @@ class MvStoreTest extends DatastoreContract {
     }
 
     private static String classPath() {
-        return Stream.of(Writer.class, MvStore.class, WriteBatch.class, MVStore.class, Logger.class)
+        return Stream.of(Writer.class, MvStore.class, WriteBatch.class, Cid.class, MVStore.class, Logger.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .map(location -> Path.of(location.getPath()).toString())
                 .distinct()
