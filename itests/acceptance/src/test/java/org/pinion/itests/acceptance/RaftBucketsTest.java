@@ -143,6 +143,8 @@ class RaftBucketsTest {
 
     @Test
     void aQuotaHoldsAtEveryMemberAndADeletionFreesIt() {
+        // What other cases have deleted would fill the user's trash, which the quota limits too.
+        peers.peer(0).ctl("trash", "empty").expectSuccess();
         peers.peer(0).ctl("quotas", "set", USER, "--bytes", "1MB").expectSuccess();
         try {
             peers.put(1, "first", "a".repeat(700_000));
@@ -168,8 +170,12 @@ class RaftBucketsTest {
                         .strip())
                 .getRawPath();
         peers.put(2, "report", "as it is now");
-        peers.assertObjectsAfterGc(Map.of("report", "as it is now"));
+        // The trash stays, because erasing the overwritten object would end its link too.
+        peers.peer(0).ctl("ipfs", "gc").expectSuccess();
 
+        for (int peer = 0; peer < 3; peer++) {
+            assertThat(peers.objects(peer)).isEqualTo(Map.of("report", "as it is now"));
+        }
         assertThat(Rest.send("GET", peers.peer(0).port("gateway"), link))
                 .isEqualTo(new Rest.Answer(200, "as it was shared"));
 
