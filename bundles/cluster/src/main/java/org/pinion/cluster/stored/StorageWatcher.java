@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
@@ -47,6 +48,9 @@ final class StorageWatcher {
 
     /** How often all watches are updated without an event, which asks no holder. The listeners go at the first sweep without a watch. */
     private static final Duration SWEEP = Duration.ofSeconds(5);
+
+    /** Time enough for the late ping of a busy member to arrive. */
+    private static final Duration LATE_PING = Duration.ofSeconds(10);
 
     /** Time enough for a holder to restart, or for a repair to replace it. */
     private static final Duration MAX_OFFLINE = Duration.ofMinutes(15);
@@ -171,7 +175,7 @@ final class StorageWatcher {
     }
 
     private PeerView view(MembershipSnapshot snapshot, PeerNames heard) {
-        Instant longAgo = context.local().executors().clock().instant().minus(MAX_OFFLINE);
+        Instant now = context.local().executors().clock().instant();
         return new PeerView(
                 snapshot,
                 // A member whose first ping has arrived since the snapshot is among them too.
@@ -179,16 +183,19 @@ final class StorageWatcher {
                         .filter(peer -> !snapshot.of(peer).online()
                                 && heard.offlineSince(peer).isEmpty())
                         .collect(Collectors.toSet()),
-                snapshot.peers().stream()
-                        .map(MemberState::peer)
-                        .filter(peer -> heard.offlineSince(peer)
-                                .filter(longAgo::isAfter)
-                                .isPresent())
-                        .collect(Collectors.toSet()),
+                offline(snapshot, heard, now.minus(LATE_PING)::isBefore),
+                offline(snapshot, heard, now.minus(MAX_OFFLINE)::isAfter),
                 heard.live().stream()
                         .filter(peer -> !peer.ipfsUp())
                         .map(PeerNames.Member::peer)
                         .collect(Collectors.toSet()));
+    }
+
+    private static Set<PeerId> offline(MembershipSnapshot snapshot, PeerNames heard, Predicate<Instant> since) {
+        return snapshot.peers().stream()
+                .map(MemberState::peer)
+                .filter(peer -> heard.offlineSince(peer).filter(since).isPresent())
+                .collect(Collectors.toSet());
     }
 
     private void sweep() {

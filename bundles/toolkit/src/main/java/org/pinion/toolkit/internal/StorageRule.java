@@ -84,14 +84,19 @@ public final class StorageRule {
      * The peers at one moment.
      *
      * @param unheard the members without a ping for which this peer has not listened long enough to call them offline
+     * @param justOffline the peers that have been offline so briefly that their ping may only be late
      * @param longOffline the peers that have been offline for so long that waiting for them has failed
      * @param nodeDown the peers whose pings say that their IPFS node does not respond
      */
     public record PeerView(
-            MembershipSnapshot members, Set<PeerId> unheard, Set<PeerId> longOffline, Set<PeerId> nodeDown) {
+            MembershipSnapshot members,
+            Set<PeerId> unheard,
+            Set<PeerId> justOffline,
+            Set<PeerId> longOffline,
+            Set<PeerId> nodeDown) {
         /** The view of a caller that decides at once, for which a peer without a valid ping is offline. */
         public static PeerView of(MembershipSnapshot members) {
-            return new PeerView(members, Set.of(), Set.of(), Set.of());
+            return new PeerView(members, Set.of(), Set.of(), Set.of(), Set.of());
         }
 
         boolean mayBeOnline(MemberState peer) {
@@ -102,6 +107,7 @@ public final class StorageRule {
         public boolean isSameAs(PeerView other) {
             return members.peers().equals(other.members.peers())
                     && unheard.equals(other.unheard)
+                    && justOffline.equals(other.justOffline)
                     && longOffline.equals(other.longOffline)
                     && nodeDown.equals(other.nodeDown);
         }
@@ -162,9 +168,15 @@ public final class StorageRule {
                 .toList();
         int safe = safeCopies(expected);
         if (safe > 1 && able.size() < safe) {
-            // Nobody knows when an offline member returns, so the caller learns of it at once.
+            // Nobody knows when an offline member returns, so the caller learns of it as soon as it is more than a late
+            // ping.
             return sum(
-                    expected, safe, peer -> peers.mayBeOnline(peer) ? copies.apply(peer) : HeldCopy.ABSENT, List.of());
+                    expected,
+                    safe,
+                    peer -> peers.mayBeOnline(peer) || peers.justOffline().contains(peer.peer())
+                            ? copies.apply(peer)
+                            : HeldCopy.ABSENT,
+                    List.of());
         }
         List<String> offline = counted(allocation, peers).stream()
                 .filter(peer -> peer.role() == MemberState.Role.MEMBER && !peers.mayBeOnline(peer))
