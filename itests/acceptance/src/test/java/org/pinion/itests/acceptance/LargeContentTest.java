@@ -63,12 +63,14 @@ class LargeContentTest {
             assertThat(packedBytes(peer)).as(peer.name()).isGreaterThan(BYTES - (8 << 20));
         }
         fetching.start();
-        fetching.ctl("pin", "rm", "--no-status", cid).expectSuccess();
+        // Without its majority, the peer accepts no other token.
+        String operator = "--token=" + fetching.operatorToken();
+        fetching.ctl(operator, "pin", "rm", "--no-status", cid).expectSuccess();
         Await.until(
                 "the segments are gone",
                 Duration.ofSeconds(60),
                 () -> {
-                    fetching.ctl("ipfs", "gc", "--local").expectSuccess();
+                    fetching.ctl(operator, "ipfs", "gc", "--local").expectSuccess();
                     return packedBytes(fetching) == 0 ? "" : packedBytes(fetching) + " bytes";
                 },
                 fetching::log);
