@@ -299,6 +299,35 @@ final class RandomMembership {
         }
     }
 
+    /** Does what a removal leaves to the operator: it trusts the peers that the secret no longer admits, and saves the recovery secret. */
+    void followRemovalNotices() {
+        for (SimulatedPeer member : cluster.open()) {
+            if (member == leaving) {
+                continue;
+            }
+            if (member.problems().contains("recovery-secret-unsaved")) {
+                log.accept(member + ": secrets recovery");
+                var unused = member.process().call(() -> member.operator().call("SecretRecovery"));
+            }
+            if (cluster.joining && cluster.mode == SimulatedCluster.Mode.CRDT) {
+                trustNewPeersAt(member);
+            }
+        }
+    }
+
+    private void trustNewPeersAt(SimulatedPeer member) {
+        TrustTables tables = new TrustTables(member.process().parts);
+        if (!tables.peers().containsValue(false)) {
+            return;
+        }
+        for (SimulatedPeer peer : cluster.members()) {
+            if (peer != leaving && peer != member && tables.of(peer.id).isEmpty()) {
+                log.accept(member + ": peers trust " + peer);
+                tables.trust(peer.id);
+            }
+        }
+    }
+
     private boolean listsAreRight() {
         return cluster.open().stream()
                 .flatMap(member -> member.get(PeerNames.class).members().stream())

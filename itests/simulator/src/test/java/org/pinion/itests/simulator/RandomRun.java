@@ -292,6 +292,7 @@ final class RandomRun {
     }
 
     private void endDrainsAndTrash() {
+        membership.followRemovalNotices();
         for (SimulatedPeer peer : cluster.open()) {
             if (peer.get(ReplicaController.class).isLeaving(peer.id) && !membership.isLeaving(peer)) {
                 var unused = peer.process().call(() -> peer.operator().call("PeerResume", "peer=" + peer.id));
