@@ -42,7 +42,7 @@ interface BackupRecipes extends OnTutorialCluster {
                     () -> Files.exists(records) ? "" : "not yet",
                     peer::log);
 
-            assertThat(unzipped(records)).contains("\"table\":\"members\"");
+            assertThat(unzipped(records)).contains("\"table\":\"privacy\"");
             assertThat(records.resolveSibling("pins.0.jsonl.gz")).exists();
         }
     }
@@ -86,7 +86,7 @@ interface BackupRecipes extends OnTutorialCluster {
 
         assertThat(unzipped(copy.resolve("backups/replaced-1.jsonl.gz"))).contains(cid);
         assertThat(unzipped(copy.resolve("backups/replaced-1.jsonl.gz.records")))
-                .contains("\"table\":\"members\"");
+                .contains("\"table\":\"privacy\"");
     }
 
     private static String addFile(TestPeer peer, Path folder, String text) throws IOException {

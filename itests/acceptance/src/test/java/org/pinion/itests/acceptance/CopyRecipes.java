@@ -109,6 +109,11 @@ interface CopyRecipes extends OnTutorialCluster {
         awaitEarlyObjectOnAllMembers();
         TestPeer a = cluster().a();
         TestPeer lost = cluster().c();
+        // The trash of earlier cases may have only copies on that peer, which would keep it from being removed.
+        await("the trash is empty", () -> {
+            Program.Result emptied = a.ctl("trash", "empty");
+            return emptied.exitCode() == 0 ? "" : emptied.toString();
+        });
         String id = lost.id();
         lost.kill();
         cluster().forget(lost);
