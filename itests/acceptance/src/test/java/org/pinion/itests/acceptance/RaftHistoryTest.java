@@ -219,14 +219,21 @@ class RaftHistoryTest {
 
         Program.signal("STOP", silent.pid());
         CompletableFuture<Integer> pin = CompletableFuture.supplyAsync(() -> pin(one, "then"));
-        FutureTask<Rest.Answer> removal = new FutureTask<>(() -> other.delete("/peers/" + silent.id()));
+        // Nobody has the content of these pins, so the silent peer might have the only copies.
+        FutureTask<Rest.Answer> removal = new FutureTask<>(() -> other.delete("/peers/" + silent.id() + "?force=true"));
         new Thread(removal).start();
 
         assertThat(pin).succeedsWithin(NEW_LEADER).isEqualTo(200);
         // A removal first probes the peer for 5 s. Left with the silent leader, it would take two minutes.
         assertThat(removal).succeedsWithin(RaftPeers.LIMIT).isEqualTo(new Rest.Answer(204, ""));
         Program.signal("CONT", silent.pid());
-        assertThat(silent.awaitEnd()).as("it learns that it was removed").isZero();
+        // It learns of its removal only if that news overtakes the replacement of the cluster secret.
+        Await.until(
+                "the removed peer has stopped or is locked out",
+                RaftPeers.LIMIT,
+                () -> !silent.isRunning() || silent.log().contains("compare cluster.secret") ? "" : "it is connected",
+                silent::log);
+        assertThat(other.get("/health/raft").body()).contains(one.id()).doesNotContain(silent.id());
         assertThat(RaftPeers.pins(other)).isEqualTo(expected);
     }
 
