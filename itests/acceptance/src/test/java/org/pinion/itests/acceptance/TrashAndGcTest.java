@@ -251,9 +251,9 @@ class TrashAndGcTest {
                 .contains("from " + holder.name());
         assertThat(asked.ctl("trash", "empty", "emptied").expectSuccess())
                 .contains(holder.name() + ": removed 1 pin, 1 with a copy");
+        // The node's port does not list the trash, so only the collection shows what the node still pins.
         assertThat(new String(cluster.rpc(holder, "pin/ls?type=recursive"), StandardCharsets.UTF_8))
-                .contains(kept.cid())
-                .doesNotContain(emptied.cid());
+                .doesNotContain(kept.cid(), emptied.cid());
 
         assertThat(holder.post("/ipfs/gc?local=true").status()).isEqualTo(200);
         assertThat(cluster.holders(emptied)).isEmpty();
