@@ -180,6 +180,12 @@ final class RandomBucketRun {
         cluster.run(endsOrphans ? OrphanWatch.AGE.plusMinutes(30) : Duration.ofMinutes(3));
         checkReads();
         assertEventually(() -> faults.staying().forEach(member -> checkRecords(member, endsOrphans)));
+        if (!endsOrphans) {
+            // Skipped time is uptime, so the orphans end too, and the retention of those ends has to pass as well.
+            log("the orphans reach their age");
+            cluster.skip(OrphanWatch.AGE.plusMinutes(30));
+            assertEventually(() -> faults.staying().forEach(member -> checkRecords(member, true)));
+        }
         log("the clocks pass the retention of the ends");
         buckets.cluster.skip(Duration.ofDays(31));
         assertEventually(() -> faults.staying().forEach(member -> checkNothingRemains(member, endsOrphans)));
