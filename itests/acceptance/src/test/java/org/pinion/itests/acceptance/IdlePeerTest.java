@@ -74,7 +74,7 @@ class IdlePeerTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "minimal, '', 35, 4175, 13",
+        "minimal, '', 35, 4215, 13",
         "follower, '', 35, 4100, 35",
         "classic, ipfsproxy pinsvcapi, 37, 4405, 50",
         "full, ipfsproxy pinsvcapi kuborpc gateway, 38, 5275, 545"

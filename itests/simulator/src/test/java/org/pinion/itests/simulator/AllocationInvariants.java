@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -123,7 +124,7 @@ final class AllocationInvariants {
     }
 
     /** Returns what is wrong with a write that a peer is about to submit. */
-    Optional<String> fault(SimulatedPeer writer, PinWrite write) {
+    Optional<String> fault(SimulatedPeer writer, PinWrite write, IntSupplier requiredHolders) {
         Pin pin = write.pin();
         if (write.intent() == PinWrite.Intent.REMOVE || pin.isEverywhere()) {
             return Optional.empty();
@@ -134,7 +135,7 @@ final class AllocationInvariants {
         }
         cluster.peers.forEach(peer -> observe(peer, pin.cid()));
         observeExclusions(writer);
-        Optional<String> fault = wrongChoice(writer, write).or(() -> earlyDrop(writer, write));
+        Optional<String> fault = wrongChoice(writer, write, requiredHolders).or(() -> earlyDrop(writer, write));
         pin.allocations().forEach(peer -> history(peer, pin).wasAllocated = true);
         return fault;
     }
@@ -148,7 +149,7 @@ final class AllocationInvariants {
     }
 
     /** A restore and {@code pin update} copy earlier allocations, and a move adds as many peers as it finds. */
-    private Optional<String> wrongChoice(SimulatedPeer writer, PinWrite write) {
+    private Optional<String> wrongChoice(SimulatedPeer writer, PinWrite write, IntSupplier requiredHolders) {
         Pin pin = write.pin();
         Pin stored = write.read().stored();
         boolean isMove = write.intent() == PinWrite.Intent.MOVE;
@@ -156,9 +157,7 @@ final class AllocationInvariants {
                 .filter(peer -> stored == null || stored.isRemote(peer))
                 .filter(peer -> isMove || (pin.options().pinUpdate() == null && !history(peer, pin).wasAllocated))
                 .toList();
-        if (!isMove
-                && !chosen.isEmpty()
-                && pin.allocations().size() < pin.options().replicationMin()) {
+        if (!isMove && !chosen.isEmpty() && pin.allocations().size() < requiredHolders.getAsInt()) {
             return Optional.of("allocates fewer peers than the minimum");
         }
         return chosen.stream()

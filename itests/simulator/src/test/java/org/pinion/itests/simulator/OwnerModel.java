@@ -386,6 +386,15 @@ final class OwnerModel {
         return peer.node.pins.get(cid) == IpfsPinStatus.RECURSIVE;
     }
 
+    /** The holders that a write needs. Each owner is stored by its own minimum, whatever the others ask for. */
+    int requiredHolders(PinWrite write) {
+        int minimum = write.pin().options().replicationMin();
+        Subject subject = subjects.get(write.pin().cid());
+        return write.intent() == PinWrite.Intent.OWNER && (subject.may.size() > 1 || subject.named)
+                ? subject.may.values().stream().mapToInt(Promise::copies).reduce(minimum, Math::min)
+                : minimum;
+    }
+
     /** Returns the promise that a write breaks, of those that all members know. A move only copies the terms that it finds. */
     Optional<String> brokenPromise(PinWrite write) {
         Pin pin = write.pin();

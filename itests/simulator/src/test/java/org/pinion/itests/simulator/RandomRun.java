@@ -259,7 +259,7 @@ final class RandomRun {
     }
 
     private Optional<String> checkWrite(SimulatedPeer writer, PinWrite write) {
-        Optional<String> fault = allocations.fault(writer, write);
+        Optional<String> fault = allocations.fault(writer, write, () -> model.requiredHolders(write));
         if (membership.isLeaving(writer) || cluster.former.contains(writer)) {
             return Optional.empty();
         }
