@@ -36,7 +36,7 @@ public interface Claims {
 
     /**
      * Adds the beginning of a claim to a commit, for a kind without {@link ClaimKind#records}. The caller commits, and then calls {@link
-     * PinOwners#claim}. Putting a live claim again changes it. Its key is ignored, and of its terms the replication, the expiry, the mode, the name and
+     * org.pinion.spi.owner.PinOwners#claim}. Putting a live claim again changes it. Its key is ignored, and of its terms the replication, the expiry, the mode, the name and
      * the metadata are kept. Its bytes count against its user's quota.
      */
     void put(Commit commit, Claim claim);
