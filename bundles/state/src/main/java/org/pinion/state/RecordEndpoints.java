@@ -129,7 +129,7 @@ public final class RecordEndpoints implements EndpointProvider, StateExports {
                         .response(exported)
                         .completedBy((self, builder) -> builder.sensitiveIf(
                                         UNSEALED, request -> self.hasUnsealedSecrets())
-                                .json(call -> SavedRecord.all(self.records()).map(RecordEndpoints::export))),
+                                .json(call -> SavedRecord.all(self.records()).map(ExportedRecord::of))),
                 Endpoint.post("RecordsImport", "/records/import", "Adds and updates exported cluster records")
                         .tag(TAG)
                         .sensitive()
@@ -225,15 +225,6 @@ public final class RecordEndpoints implements EndpointProvider, StateExports {
         return secrets.isEmpty() && recovery.now() == null
                 ? new SecretRecovery.Plan("", () -> {})
                 : recovery.get().plan(saved, secrets);
-    }
-
-    private static ExportedRecord export(SavedRecord saved) {
-        ClusterRecord record = saved.record();
-        return new ExportedRecord(
-                record.table(),
-                record.key(),
-                JsonRecordText.base64(record),
-                saved.logPosition().isEmpty() ? null : saved.logPosition());
     }
 
     /** Ends the lookups. */

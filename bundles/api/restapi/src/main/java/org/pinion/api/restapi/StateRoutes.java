@@ -13,10 +13,9 @@
  */
 package org.pinion.api.restapi;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -147,7 +146,8 @@ final class StateRoutes {
                     if (line instanceof Pin pin) {
                         pinLine.accept(out, pin);
                     } else {
-                        out.value(json -> writeRecord(json, (SavedRecord) line));
+                        byte[] record = Documents.toJson(ExportedRecord.of((SavedRecord) line));
+                        out.value(json -> json.writeRawValue(new String(record, StandardCharsets.UTF_8)));
                     }
                 });
     }
@@ -168,18 +168,6 @@ final class StateRoutes {
                 snapshot.close();
             }
         };
-    }
-
-    private static void writeRecord(JsonGenerator json, SavedRecord saved) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("table", saved.record().table());
-        json.writeStringField("key", saved.record().key());
-        json.writeStringField(
-                "value", Base64.getEncoder().encodeToString(saved.record().value()));
-        if (!saved.logPosition().isEmpty()) {
-            json.writeStringField("log_position", saved.logPosition());
-        }
-        json.writeEndObject();
     }
 
     private CompletionStage<Void> importPins(Exchange exchange) throws IOException {

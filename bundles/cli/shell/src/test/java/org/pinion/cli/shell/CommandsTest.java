@@ -55,6 +55,7 @@ import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.spi.records.RecordText;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
 
@@ -127,6 +128,8 @@ class CommandsTest {
         assertThat(exported).contains("\"cid\":\"" + ONE + "\"").hasLineCount(1);
         assertThat(peer.run("state-export", "--file", file.toString())).isEmpty();
         assertThat(file).hasContent(exported);
+        assertThat(folder.resolve("pins" + RecordText.FILE_SUFFIX))
+                .hasContent("{\"table\":\"notes\",\"key\":\"a\",\"value\":\"AQ==\"}");
         assertThat(folder).isDirectoryNotContaining("glob:**.part");
         peer.put(PinsetImport.class, (name, arguments) -> {
             assertThat(arguments[1]).isEqualTo(new PinsetImport.Wishes(false, true, true));

@@ -52,6 +52,11 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.Privacy;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.SavedRecord;
+import org.pinion.spi.records.StateExports;
+import org.pinion.spi.records.StateSnapshot;
+import org.pinion.spi.state.PinState;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
@@ -61,6 +66,7 @@ import org.pinion.toolkit.internal.ClusterPrivacy;
 final class FakePeer implements AutoCloseable {
     static final PeerId PEER = PeerId.parse("12D3KooWGuqejmiB77fdqcF6L6PHUT93tZzCXSQ1b4HdRBUQuM8F");
     static final Instant NOW = Instant.parse("2026-11-22T14:30:58Z");
+    private static final ClusterRecord NOTE = new ClusterRecord("notes", "a", new byte[] {1});
 
     final Executors executors = Executors.onClassPath();
     final TestServices services = new TestServices();
@@ -83,6 +89,13 @@ final class FakePeer implements AutoCloseable {
             case "unpin" -> CompletableFuture.completedFuture(pins.remove((Cid) arguments[0]));
             case "get" -> Optional.ofNullable(pins.get((Cid) arguments[0]));
             case "list" -> list((Cid) arguments[0]);
+            default -> throw new IllegalStateException(name);
+        });
+        put(PinState.class, (name, arguments) -> list(null));
+        put(StateExports.class, (name, arguments) -> switch (name) {
+            case "snapshot" ->
+                new StateSnapshot(list(null), SavedRecord.all(Cursor.of(List.of(NOTE)), Optional.empty()));
+            case "hasUnsealedSecrets" -> false;
             default -> throw new IllegalStateException(name);
         });
         put(ClusterPrivacy.class, (name, arguments) -> Privacy.PUBLIC);

@@ -13,9 +13,12 @@
  */
 package org.pinion.json.model.records;
 
+import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.SavedRecord;
 
 /** A line of {@code GET /records/export}, with the value in base64. Under CRDT the first line of each table has {@code logPosition}. */
 public record ExportedRecord(
@@ -27,5 +30,15 @@ public record ExportedRecord(
     /** A line without a position. */
     public ExportedRecord(String table, String key, String value) {
         this(table, key, value, null);
+    }
+
+    /** The line of a saved record. */
+    public static ExportedRecord of(SavedRecord saved) {
+        ClusterRecord record = saved.record();
+        return new ExportedRecord(
+                record.table(),
+                record.key(),
+                Base64.getEncoder().encodeToString(record.value()),
+                saved.logPosition().isEmpty() ? null : saved.logPosition());
     }
 }

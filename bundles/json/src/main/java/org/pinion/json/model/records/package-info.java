@@ -13,7 +13,7 @@
  */
 /** The responses of the routes for cluster records. */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 @NullMarked
 package org.pinion.json.model.records;
 
