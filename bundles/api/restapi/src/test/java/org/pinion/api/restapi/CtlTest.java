@@ -33,9 +33,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.cli.ctl.Ctl;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.endpoint.Endpoint;
 
 /** ctl against the real API: the same bytes, streams and exit codes as the reference. */
 class CtlTest {
@@ -286,6 +289,19 @@ class CtlTest {
         assertThat(run.code).isEqualTo(23);
         assertThat(run.err)
                 .contains("may keep unpinned content", "IPFS Cluster", "the garbage of peer0, peer1 was not collected");
+    }
+
+    @Test
+    void aCollectionFailsIfThePeerCannotSayWhichMembersItHasLeftOut() {
+        api.endpoints.add(() ->
+                List.of(Endpoint.get("KeptBytes", "/kept", "Lists what is kept").json(call -> {
+                    throw new ClusterException(ErrorCode.UNAVAILABLE, "the monitor is restarting");
+                })));
+
+        Run run = ctl("ipfs", "gc");
+
+        assertThat(run.code).isEqualTo(23);
+        assertThat(run.err).contains("it is unknown whether all members have collected", "the monitor is restarting");
     }
 
     @Test

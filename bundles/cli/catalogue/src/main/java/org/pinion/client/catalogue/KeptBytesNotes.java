@@ -21,10 +21,12 @@ import org.pinion.spi.RepoGc;
 
 /** Shows what a garbage collection has kept. It uses standard error, because scripts read the reference's format from standard output. */
 final class KeptBytesNotes {
+    private static final int NOT_IMPLEMENTED = 501;
+
     private KeptBytesNotes() {}
 
     /**
-     * Prints nothing if no peer keeps anything. The blocks are removed by now, so a failure here is only a note.
+     * Prints nothing if no peer keeps anything.
      *
      * @return the names of the members that are not among the results, because they are offline
      */
@@ -43,6 +45,11 @@ final class KeptBytesNotes {
                     .map(PeerKeptBytes::peername)
                     .toList();
         } catch (ApiException e) {
+            // A peer of IPFS Cluster has no such list, and its own results are all that it knows.
+            if (!local && e.code() != NOT_IMPLEMENTED) {
+                throw run.partial("it is unknown whether all members have collected their garbage: " + e.getMessage()
+                        + "; run this command again");
+            }
             run.note("The peers may keep unpinned content: " + e.getMessage());
             return List.of();
         }
