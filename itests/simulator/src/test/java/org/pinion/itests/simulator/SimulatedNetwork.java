@@ -99,6 +99,8 @@ final class SimulatedNetwork implements RpcClient, PeerQueries, PubSub {
                         handler -> null,
                         "addresses",
                         none -> peer.announced,
+                        "lastFailure",
+                        id -> Optional.empty(),
                         "connections",
                         none -> connections()));
     }
