@@ -30,7 +30,7 @@ public final class RemovedPeerFiles {
     public static final String SETTINGS = "removed-settings.json";
 
     private static final String IN_ROOT =
-            "{service.json.old.*,.service.json.new,service.json.part,swarm.key,operator.token*,peerstore,peerstore.*}";
+            "{service.json.old.*,.service.json.new,service.json.part,swarm.key,operator.token*,peerstore,peerstore.*,raft-member}";
 
     private static final String IN_OWN =
             "{name-secrets*,remote-access.*,policy.json*,.policy.json.new,invitations*,join,"

@@ -174,7 +174,13 @@ class RaftRunbooksTest {
 
         peers = List.of(a, b);
         assertThat(c.awaitEnd()).isZero();
-        assertThat(Stream.of("raft", "service.json", "service.json.old.0", "operator.token", "pinion/removed"))
+        assertThat(Stream.of(
+                        "raft",
+                        "raft-member",
+                        "service.json",
+                        "service.json.old.0",
+                        "operator.token",
+                        "pinion/removed"))
                 .noneMatch(name -> Files.exists(c.folder().resolve(name)));
         assertThat(c.folder().resolve("raft.old.0/pins")).exists();
         awaitMembers(a, 2);

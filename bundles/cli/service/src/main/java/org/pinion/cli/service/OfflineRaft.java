@@ -21,6 +21,7 @@ import java.util.Optional;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.consensus.common.RaftBackups;
+import org.pinion.consensus.common.RaftMemberMark;
 import org.pinion.spi.config.ConfigFiles.Setting;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.state.PinCodec;
@@ -29,9 +30,11 @@ import org.pinion.spi.state.PinCodec;
 final class OfflineRaft {
 
     private final RaftBackups backups;
+    private final RaftMemberMark member;
 
     /** Finds the data folder in the peer's settings. */
     OfflineRaft(Path peerFolder, List<Setting> settings) throws IOException {
+        member = new RaftMemberMark(peerFolder);
         String folder = OfflineBackup.value(settings, "consensus.raft.data_folder");
         backups = new RaftBackups(
                 folder.isEmpty() ? peerFolder.resolve("raft") : Path.of(folder),
@@ -54,8 +57,15 @@ final class OfflineRaft {
         }
     }
 
-    /** Deletes the log, which no longer belongs to the pin set. The files of a Go peer stay. */
-    void deleteLog() throws IOException {
+    /**
+     * Deletes the log, which no longer belongs to the pin set. The files of a Go peer stay.
+     *
+     * @param imported whether the operator has supplied a pin set, with which even a former member may found a cluster
+     */
+    void deleteLog(boolean imported) throws IOException {
         backups.deleteLog();
+        if (imported) {
+            member.delete();
+        }
     }
 }

@@ -38,6 +38,7 @@ import org.pinion.consensus.common.RecordRows;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.records.ImportedRecords;
 import org.pinion.spi.config.ConfigFiles.Setting;
+import org.pinion.spi.consensus.JoinState;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -102,7 +103,7 @@ final class StateCommand {
                 }
             });
             if (raft != null) {
-                raft.deleteLog();
+                raft.deleteLog(JoinState.IMPORTED.exists(store));
             }
         });
     }

@@ -78,6 +78,25 @@ class StateRecordsTest {
                 Files.writeString(folder.resolve("pins"), "").toString());
     }
 
+    @Test
+    void onlyAnImportLetsAFormerRaftMemberFoundACluster() throws IOException {
+        run("init", "--consensus", "raft");
+        restore("users bob/0 1");
+        Path member = Files.createFile(folder.resolve("peer/raft-member"));
+
+        run("state", "cleanup", "-f");
+        run(
+                1,
+                "state",
+                "import",
+                "-f",
+                Files.writeString(folder.resolve("bad"), "no pin").toString());
+        assertThat(member).exists();
+
+        run("state", "import", "-f", "/dev/null");
+        assertThat(member).doesNotExist();
+    }
+
     private void assertStored(String... rows) {
         run("state", "export", "-f", folder.resolve("pins").toString());
         assertThat(folder.resolve("pins.records")).hasContent(lines(rows));

@@ -13,7 +13,7 @@
  */
 /** What consensus components share: who hears of changes and answers, and on whose time. */
 @Export
-@Version("1.6.0")
+@Version("1.7.0")
 @NullMarked
 package org.pinion.consensus.common;
 

@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.raft;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.consensus.common.EngineGate;
+import org.pinion.consensus.common.RaftMemberMark;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.StoredRecords;
 import org.pinion.consensus.common.SwappableEngine;
@@ -58,6 +60,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.ConditionalConsensus;
@@ -134,6 +137,7 @@ public final class RaftConsensus extends StoredRecords
     private final Executors executors;
     private final RaftSettings settings;
     private final Path folder;
+    private final RaftMemberMark member;
     private final BootstrapJoin bootstrap;
     private final StartFailures failures;
     private final Lane lane;
@@ -151,6 +155,9 @@ public final class RaftConsensus extends StoredRecords
 
     /** Whether {@code --new-store} was given and no start has used it yet. Confined to the lane. */
     private boolean newStore;
+
+    /** Whether the operator has allowed this peer to found a cluster and no start has used that yet. Confined to the lane. */
+    private boolean mayFound;
 
     private volatile @Nullable RaftNode node;
 
@@ -188,6 +195,11 @@ public final class RaftConsensus extends StoredRecords
         this.settings = settings;
         folder = settings.folderIn(peerFolder);
         newStore = Boolean.parseBoolean(context.getProperty("pinion.new.store"));
+        member = new RaftMemberMark(peerFolder);
+        // The operator's file is empty, unlike that of init. It is deleted as soon as this service is registered.
+        File founder =
+                peerFolder.resolve("pinion").resolve(JoinSettings.FOUNDER_FILE).toFile();
+        mayFound = founder.isFile() && founder.length() == 0;
         bootstrap = new BootstrapJoin(host, self);
         failures = new StartFailures(folder, executors.clock());
         lane = executors.lane("consensus.raft.component", 1024);
@@ -283,6 +295,9 @@ public final class RaftConsensus extends StoredRecords
             if (!newStore) {
                 data.requirePresent(now);
             }
+            if (mayFound) {
+                member.delete();
+            }
             boolean arrives = !addresses.isEmpty() && !BootstrapJoin.isDone(now) && !data.awaitsFirstEntry(now);
             JoinDecision arrival = arrives
                     ? bootstrap.decide(addresses, data.members(now), now.pins().size())
@@ -292,7 +307,13 @@ public final class RaftConsensus extends StoredRecords
             }
             RaftNode started = new RaftNode(
                     new RaftNode.Context(
-                            self, new RaftTransport(host, executors), executors, () -> listeners, recordFeed, trust),
+                            self,
+                            new RaftTransport(host, executors),
+                            executors,
+                            () -> listeners,
+                            recordFeed,
+                            trust,
+                            member),
                     settings,
                     now,
                     data,
@@ -303,6 +324,7 @@ public final class RaftConsensus extends StoredRecords
             storage = now;
             node = started;
             newStore = false;
+            mayFound = false;
             failures.started();
             started.ready().thenRun(() -> ready.complete(null));
         } catch (ClusterException e) {

@@ -28,6 +28,7 @@ import org.pinion.common.Waits;
 import org.pinion.consensus.common.Answers;
 import org.pinion.consensus.common.ChangeFeed;
 import org.pinion.consensus.common.PinChange;
+import org.pinion.consensus.common.RaftMemberMark;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.raft.engine.CommitNotices;
 import org.pinion.consensus.raft.engine.LeaderForwarder;
@@ -103,6 +104,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final MemberManager members;
     private final RaftReadiness readiness;
     private final Executors executors;
+    private final RaftMemberMark member;
     /** Guards against callbacks that the engine makes before the constructor has finished. */
     private volatile boolean started;
     /** The log accepts no more entries, even if disk space is freed. The rest of the engine does not notice that. */
@@ -117,6 +119,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
      * @param listeners supplies the current listeners for changes of the pin set
      * @param recordFeed reports changes of the records
      * @param trust decides which peers may join and send requests
+     * @param member whether this peer has been in a cluster with others
      */
     record Context(
             PeerId self,
@@ -124,7 +127,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             Executors executors,
             Supplier<List<PinsetListener>> listeners,
             RecordFeed recordFeed,
-            RaftTrust trust) {}
+            RaftTrust trust,
+            RaftMemberMark member) {}
 
     /** Starts the engine. */
     RaftNode(Context context, RaftSettings settings, PinStorage storage, DataFolder folder, boolean join)
@@ -132,6 +136,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         self = context.self();
         transport = context.transport();
         executors = context.executors();
+        member = context.member();
         feed = new ChangeFeed(context.listeners());
         lane = context.executors().lane("consensus.raft", MAX_TASKS);
         answers = Answers.atOnce(context.executors(), "consensus.raft.answers");
@@ -142,10 +147,10 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             founders.add(self);
             DataFolder.Start start = join
                     ? folder.join(storage)
-                    : folder.open(storage, List.copyOf(founders), this, context.recordFeed());
+                    : folder.open(storage, List.copyOf(founders), member, this, context.recordFeed());
             records = new RecordStorage(storage, context.recordFeed());
             gates = RecordGates.of(self, transport, storage, records, executors);
-            votes = new VoteGate(self, transport, storage, lane);
+            votes = new VoteGate(self, member.exists(), transport, storage, lane);
             rpc = new Libp2pRaftRpc(transport, settings.networkTimeout(), this::isNoCandidate);
             machine = new PinStateMachine(storage, records, start.founders().size(), this);
             engine = RatisEngine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
@@ -220,6 +225,18 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     public void leaderChanged() {
         if (started) {
             lane.executeAlways(forwarder::failStale); // The engine holds its locks during this callback.
+        }
+    }
+
+    /** Each new leader commits the configuration again, so a failure here is repeated. */
+    @Override
+    public void configurationCommitted(int count) {
+        try {
+            if (count > 1) {
+                member.create();
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot record in {} that this peer is a member: {}", member.peerFolder(), e.toString());
         }
     }
 

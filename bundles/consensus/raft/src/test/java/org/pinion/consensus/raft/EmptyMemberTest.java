@@ -155,6 +155,63 @@ class EmptyMemberTest {
         awaitPins(cluster.rejoin("c"), 2);
     }
 
+    @Test
+    void aFormerMemberFoundsNoClusterWhateverItHasLost() throws IOException {
+        cluster.setFounders();
+        TestPeer first = cluster.start("first");
+        pin(cluster.start("second"), 1);
+        awaitPins(first, 1);
+        cluster.close();
+        cluster.set(TestPeer.NEW_STORE, true);
+
+        lose("first/raft");
+        assertFoundsNothing("first");
+        lose("first/rocksdb");
+        assertFoundsNothing("first");
+        cleanUp("second");
+        assertFoundsNothing("second");
+
+        Path permission = Files.createFile(
+                Files.createDirectories(folder.resolve("first/pinion")).resolve(JoinSettings.FOUNDER_FILE));
+        pin(cluster.start("first"), 2);
+        Files.delete(permission);
+        awaitPins(cluster.rejoin("second"), 1);
+    }
+
+    @Test
+    void emptiedFoundersElectNobodyBesideAMemberThatJoinedLater() throws IOException {
+        cluster.setFounders("a", "b");
+        List<TestPeer> founders = start("a", "b");
+        pin(cluster.start("later"), 1);
+        founders.forEach(founder -> awaitPins(founder, 1));
+        cluster.close();
+        cleanUp("a");
+        cleanUp("b");
+
+        cluster.startWithoutWaiting("a");
+        TestPeer empty = cluster.startWithoutWaiting("b");
+        awaitElection(empty);
+
+        assertThat(empty.consensus().leader()).isEmpty();
+    }
+
+    private void assertFoundsNothing(String name) {
+        try (TestPeer refused = cluster.startWithoutWaiting(name)) {
+            await(
+                    "it refuses or leads",
+                    () -> !refused.consensus().problems().isEmpty()
+                            || refused.consensus().leader().isPresent());
+            assertThat(refused.consensus().problems().toString())
+                    .contains("was a member", "--bootstrap", "state import");
+        }
+    }
+
+    /** Leaves Raft what {@code state cleanup} leaves it. */
+    private void cleanUp(String name) throws IOException {
+        lose(name + "/raft");
+        lose(name + "/rocksdb");
+    }
+
     private List<TestPeer> start(String... names) {
         List<TestPeer> peers =
                 Stream.of(names).map(cluster::startWithoutWaiting).toList();

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.RaftBackups;
+import org.pinion.consensus.common.RaftMemberMark;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
@@ -95,8 +96,17 @@ public final class DataFolder {
         }
     }
 
-    /** Recovers the existing log, or starts a new cluster with {@code founders} as its members. */
-    public Start open(PinStorage storage, List<PeerId> founders, SnapshotFile.Listener listener, RecordFeed feed)
+    /**
+     * Recovers the existing log, or starts a new cluster with {@code founders} as its members.
+     *
+     * @throws IOException if a former member would begin a cluster alone, other than from a restored backup
+     */
+    public Start open(
+            PinStorage storage,
+            List<PeerId> founders,
+            RaftMemberMark member,
+            SnapshotFile.Listener listener,
+            RecordFeed feed)
             throws IOException {
         Start known = known(storage);
         if (known != null) {
@@ -123,6 +133,7 @@ public final class DataFolder {
                     PinRemovals.keepingContent(storage),
                     listener);
             LOG.info("restored {} pins from {}", storage.pins().size(), restored);
+            member.delete();
             Files.delete(restored);
         } else if (storage.pins().size() == 0 && RecordRows.isEmpty(storage.store()) && LogRecovery.hasLog(folder)) {
             throw new IOException(
@@ -133,6 +144,11 @@ public final class DataFolder {
             throw new IOException("this peer has lost its log in " + folder
                     + ", and cannot start again from init_peerset with its old"
                     + " pin set; add --bootstrap with the address of a member, or run \"state cleanup\" first");
+        } else if (founders.size() == 1 && member.exists()) {
+            throw new IOException(
+                    "this peer was a member of a cluster and has no log any more, so it would found a second one."
+                            + " Start it with --bootstrap and the address of a member. If no member has the pins, found a new cluster with"
+                            + " \"state import\" of an export, or of /dev/null for an empty one");
         }
         if (LogRecovery.hasLog(folder)) {
             LOG.warn("the log in {} does not belong to this datastore and was moved to {}", folder, backups.setAside());

@@ -87,7 +87,8 @@ final class RaftHealth {
         if (abstaining) {
             return "more of " + members + " run and can reach each other; this peer started without a log,"
                     + " so in an existing cluster it does not count towards the majority until it has caught up."
-                    + " A new cluster needs all of them at its first start, because an absent one may have the pins that the others have lost";
+                    + " A new cluster needs all of them at its first start, because an absent one may have the pins that the others have lost."
+                    + " Former members that have all lost their data found one only after \"state import\"";
         }
         return members.isEmpty()
                 ? "a cluster that has one adds this peer, see --bootstrap"

@@ -23,6 +23,7 @@ import org.pinion.ipld.multiformats.PeerId;
 /** Decides from the statuses of the members when the {@link VoteGate} opens. Confined to the lane, except for {@link #received}. */
 final class VoteEligibility {
     private final PeerId self;
+    private final boolean formerMember;
 
     /** The last response of each other member. All of them are newer than whatever this peer has lost. */
     private final Map<PeerId, MemberStatus> others = new ConcurrentHashMap<>();
@@ -30,8 +31,9 @@ final class VoteEligibility {
     /** The first status of the current leader; later ones would be a moving target. */
     private @Nullable MemberStatus target;
 
-    VoteEligibility(PeerId self) {
+    VoteEligibility(PeerId self, boolean formerMember) {
         this.self = self;
+        this.formerMember = formerMember;
     }
 
     void received(PeerId member, MemberStatus status) {
@@ -42,7 +44,10 @@ final class VoteEligibility {
         return isNewCluster(own) || hasCaughtUp(own);
     }
 
-    /** All members have responded, and none has an entry. Before the first term, an index stands for an imported pin set. */
+    /**
+     * All members have responded, and none has an entry. Before the first term, an index stands for an imported pin set. A former member
+     * needs such an import, because the survivor may have joined later and be missing from {@code init_peerset}.
+     */
     private boolean isNewCluster(MemberStatus own) {
         List<MemberStatus> responses = own.members().stream()
                 .map(member -> member.equals(self) ? own : others.get(member))
@@ -50,7 +55,8 @@ final class VoteEligibility {
                 .toList();
         return !responses.isEmpty()
                 && responses.size() == own.members().size()
-                && responses.stream().noneMatch(status -> status.term() > 0 && status.last() >= 0);
+                && responses.stream().noneMatch(status -> status.term() > 0 && status.last() >= 0)
+                && (!formerMember || responses.stream().anyMatch(status -> status.pins() > 0));
     }
 
     /** The leader's commit index would not do, because it may still count a lost acknowledgement of a later entry. */

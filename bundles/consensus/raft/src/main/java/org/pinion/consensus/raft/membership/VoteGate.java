@@ -53,8 +53,8 @@ public final class VoteGate {
 
     private volatile boolean abstaining;
 
-    public VoteGate(PeerId self, RaftTransport transport, PinStorage storage, Lane lane) {
-        eligibility = new VoteEligibility(self);
+    public VoteGate(PeerId self, boolean formerMember, RaftTransport transport, PinStorage storage, Lane lane) {
+        eligibility = new VoteEligibility(self, formerMember);
         this.self = self;
         this.transport = transport;
         this.storage = storage;

@@ -26,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -102,6 +103,9 @@ public final class PinStateMachine extends BaseStateMachine {
 
         /** The leader or its term has changed. */
         void leaderChanged();
+
+        /** A configuration with this many members is committed. */
+        void configurationCommitted(int members);
 
         /** A committed entry cannot be written. Called repeatedly until the write succeeds. */
         void applyBlocked();
@@ -436,6 +440,11 @@ public final class PinStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         observer.leaderChanged();
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        observer.configurationCommitted(configuration.getPeersCount());
     }
 
     @Override

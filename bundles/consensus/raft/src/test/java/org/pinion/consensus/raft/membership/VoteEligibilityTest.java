@@ -29,7 +29,7 @@ class VoteEligibilityTest {
     private static final PeerId C = peer(3);
     private static final MemberStatus EMPTY = status(0, null, -1);
 
-    private final VoteEligibility eligibility = new VoteEligibility(SELF);
+    private final VoteEligibility eligibility = new VoteEligibility(SELF, false);
 
     private static MemberStatus status(long term, PeerId leader, long index) {
         return new MemberStatus(
@@ -53,6 +53,16 @@ class VoteEligibilityTest {
         assertThat(eligibility.mayVote(EMPTY)).isFalse();
         eligibility.received(C, EMPTY);
         assertThat(eligibility.mayVote(EMPTY)).isTrue();
+    }
+
+    @Test
+    void aFormerMemberTakesAClusterForNewOnlyIfPinsWereImportedIntoIt() {
+        VoteEligibility former = new VoteEligibility(SELF, true);
+        former.received(B, EMPTY.withPins(0));
+        former.received(C, EMPTY.withPins(0));
+        assertThat(former.mayVote(EMPTY)).isFalse();
+        former.received(C, status(0, null, 5).withPins(1));
+        assertThat(former.mayVote(EMPTY)).isTrue();
     }
 
     @Test
