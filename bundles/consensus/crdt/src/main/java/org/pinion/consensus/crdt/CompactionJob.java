@@ -36,6 +36,7 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.MetricListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.job.Job;
@@ -46,10 +47,14 @@ import org.pinion.toolkit.job.Next;
 /**
  * Compacts the history every {@code compaction_interval}. A round prunes only what the round before has seen, and both need every
  * member online. So a member that restarts or lags needs no snapshot, and none has an unpin that the compaction could obscure. The
- * tombstones that a round writes supersede nothing, so they cause no writes on other peers. Thread-safe.
+ * tombstones that a round writes supersede nothing, so they cause no writes on other peers. With an interval of zero it only
+ * reports the peers that need the history. Thread-safe.
  */
 final class CompactionJob implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMinutes(1);
+
+    /** What {@code init} writes, and so no choice of the operator. */
+    private static final Duration INTERVAL_FROM_INIT = Duration.ofHours(1);
 
     /** Peers take their turns at different times, so that only the first writes the tombstones of superseded elements. */
     private static final double MAX_JITTER = 0.3;
@@ -60,6 +65,7 @@ final class CompactionJob implements AutoCloseable {
     private final Duration interval;
     private final Supplier<Set<PeerId>> others;
     private final Part<PeerNames> names;
+    private final Part<LocalPrivacy> privacy;
     private final HistoryReaders readers;
     private final Job job;
     private final LastingProblem pruned;
@@ -91,6 +97,7 @@ final class CompactionJob implements AutoCloseable {
         this.interval = interval;
         this.others = others;
         names = parts.of(PeerNames.class);
+        privacy = parts.of(LocalPrivacy.class);
         pruned = new LastingProblem("crdt-history-pruned", Duration.ZERO, executors);
         readers = new HistoryReaders(parts);
         dueNanos = executors.nanoTime() + retryNanos();
@@ -125,7 +132,7 @@ final class CompactionJob implements AutoCloseable {
     }
 
     private long retryNanos() {
-        return Math.min(interval.toNanos(), RETRY.toNanos());
+        return interval.isZero() ? RETRY.toNanos() : Math.min(interval.toNanos(), RETRY.toNanos());
     }
 
     private Next step(JobRun run) {
@@ -157,10 +164,16 @@ final class CompactionJob implements AutoCloseable {
                 .findFirst()
                 .map(reader -> "peer " + reader
                         + " runs IPFS Cluster and cannot read the compacted history, so it may lack pins, and is given no content;"
-                        + " run Pinion on it, or rebuild the cluster from an export with compaction_interval 0s")
+                        + " run Pinion on it, or rebuild the cluster from an export")
                 .orElse(null));
         if (!needing.isEmpty()) {
             return "waits: " + needing.first() + " runs IPFS Cluster and needs the whole history";
+        }
+        if (interval.isZero()) {
+            return "off: compaction_interval is 0s";
+        }
+        if (interval.equals(INTERVAL_FROM_INIT) && !isPrivate() && !isPruned()) {
+            return "waits for a first \"state compact\": peers of IPFS Cluster may join, and need the whole history";
         }
         PeerNames members = names.get();
         return Stream.concat(members.offline().stream(), others.get().stream())
@@ -168,6 +181,12 @@ final class CompactionJob implements AutoCloseable {
                 .findFirst()
                 .map(other -> "waits: " + members.name(other) + " is offline")
                 .orElse("");
+    }
+
+    /** A private cluster has no use for a peer of IPFS Cluster, which cannot keep content private. */
+    private boolean isPrivate() {
+        LocalPrivacy local = privacy.now();
+        return local != null && local.ofContent().isPrivate();
     }
 
     private boolean isPruned() {

@@ -259,26 +259,28 @@ public final class CrdtConsensus
         SnapshotSender sets = new SnapshotSender(datastore::now, peer::snapshot);
         host.handle(DagStream.PROTOCOL, source::accept);
         host.handle(SnapshotRows.PROTOCOL, stream -> source.accept(stream, sets::send));
+        compactionJobs =
+                interval -> new CompactionJob(new Parts(context), executors, peer, topic, interval, this::otherPeers);
         parts.listen(this::partsChanged);
         config.listen(this::configChanged);
         partsChanged();
         configChanged();
-        compactionJobs =
-                interval -> new CompactionJob(new Parts(context), executors, peer, topic, interval, this::otherPeers);
-        compactEvery(settings.compactionInterval());
+        updateCompactionJob();
         parts.provide(RemovalState.class, this);
     }
 
-    /** Replaces the job of automatic compaction; with zero there is none. */
-    private void compactEvery(Duration interval) {
+    /** There is a job while compaction is automatic or the history is pruned. */
+    private synchronized void updateCompactionJob() {
+        Duration interval = settings.compactionInterval();
+        boolean needed = !closed && (!interval.isZero() || isHistoryPruned());
         CompactionJob before = compaction;
-        if (before != null && before.interval().equals(interval)) {
+        if (needed && before != null && before.interval().equals(interval)) {
             return;
         }
         if (before != null) {
             before.close();
         }
-        compaction = interval.isZero() ? null : compactionJobs.apply(interval);
+        compaction = needed ? compactionJobs.apply(interval) : null;
     }
 
     /** Applies changed intervals, limits, batching and trusted peers immediately. */
@@ -292,7 +294,7 @@ public final class CrdtConsensus
         trust.configure(changed.trust());
         topic.trustChanged(peer::received);
         peer.configure(changed, follower);
-        compactEvery(changed.compactionInterval());
+        updateCompactionJob();
     }
 
     private void partsChanged() {
@@ -330,6 +332,9 @@ public final class CrdtConsensus
             // Subscribe last, so that the heads which peers announce in response can be merged.
             topic.subscribe(peer::received, peer::joined);
             ready.complete(null);
+            if (replica.pruned().any()) {
+                updateCompactionJob();
+            }
         } catch (RuntimeException e) {
             cannotOpen(e);
         }
@@ -507,7 +512,9 @@ public final class CrdtConsensus
                 automatic.forgetReaders();
             }
         }
-        return new CompactionRequest(peer, host.peerstore(), datastore::now, streams).run(others, dryRun, force);
+        return new CompactionRequest(peer, host.peerstore(), datastore::now, streams)
+                .run(others, dryRun, force)
+                .whenComplete((report, failure) -> updateCompactionJob());
     }
 
     private Set<PeerId> otherPeers() {
@@ -582,7 +589,7 @@ public final class CrdtConsensus
     public void close() {
         gate.close();
         closed = true;
-        compactEvery(Duration.ZERO);
+        updateCompactionJob();
         host.unhandle(DagStream.PROTOCOL);
         host.unhandle(SnapshotRows.PROTOCOL);
         topic.unsubscribe();

@@ -37,6 +37,8 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.monitor.MetricListener;
+import org.pinion.spi.privacy.LocalPrivacy;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.internal.ManagedJob;
@@ -116,9 +118,42 @@ class CompactionJobTest {
         TestPeer.await("it is upgraded", () -> records.tables().isEmpty());
     }
 
+    @Test
+    void theIntervalFromInitCompactsOnlyAPrivateCluster() {
+        CrdtSettings fromInit = TestPeer.settings(Map.of("compaction.interval", "1h0m0s"));
+
+        awaitProgress(start(fromInit, Privacy.PUBLIC), "peers of IPFS Cluster may join");
+        awaitProgress(start(fromInit, Privacy.ofSwarm("ab".repeat(8))), "peers of IPFS Cluster may join");
+        offline.add(TestPeer.newId());
+        awaitProgress(start(fromInit, Privacy.PRIVATE), "is offline");
+    }
+
+    @Test
+    @Tag("slow")
+    void aPeerOfIpfsClusterIsNamedAfterACompactionByHandToo() {
+        TestPeer peer = start(TestPeer.settings(Map.of()), Privacy.PUBLIC);
+        IntStream.range(0, CHANGES).forEach(i -> peer.pin(i, "change " + i).join());
+        peer.consensus.compact(false, false).toCompletableFuture().join();
+
+        ping(peer, TestPeer.newId(), "{}");
+
+        awaitProgress(peer, "runs IPFS Cluster");
+        assertThat(peer.services.part(ProblemSource.class).get().problems())
+                .extracting(Problem::code)
+                .containsExactly("crdt-history-pruned");
+    }
+
     private TestPeer start() {
-        TestPeer peer = TestPeer.start(network, folder.resolve("peer" + peers.size()), AUTOMATIC);
+        return start(AUTOMATIC, Privacy.PUBLIC);
+    }
+
+    private TestPeer start(CrdtSettings settings, Privacy privacy) {
+        TestPeer peer = TestPeer.start(network, folder.resolve("peer" + peers.size()), settings);
         peers.add(peer);
+        peer.services.put(LocalPrivacy.class, (LocalPrivacy) Proxy.newProxyInstance(
+                LocalPrivacy.class.getClassLoader(),
+                new Class<?>[] {LocalPrivacy.class},
+                (proxy, method, arguments) -> privacy));
         peer.services.put(ClusterRecords.class, records);
         peer.services.put(PeerNames.class, (PeerNames) Proxy.newProxyInstance(
                 PeerNames.class.getClassLoader(),
