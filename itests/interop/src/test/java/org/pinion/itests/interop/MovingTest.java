@@ -116,7 +116,7 @@ class MovingTest {
                 String name = folder.relativize(file).toString();
                 if (!name.startsWith("pinion/")
                         && !name.startsWith("backups/")
-                        && !List.of("peerstore", "output.log", "cluster.lock", "datastore-location")
+                        && !List.of("peerstore", "output.log", "cluster.lock", "datastore-location", "operator.token")
                                 .contains(name)) {
                     files.put(name, java.util.Arrays.hashCode(Files.readAllBytes(file)) + " " + Files.size(file));
                 }

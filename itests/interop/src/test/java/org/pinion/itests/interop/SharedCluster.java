@@ -101,7 +101,10 @@ final class SharedCluster implements BeforeAllCallback, BeforeEachCallback, Afte
             Await.until(
                     each.name() + " has forgotten " + stopped.name(),
                     MixedCluster.LIMIT,
-                    () -> each.get("/peers").body().contains(stopped.id()) ? "it is listed after " + removal : "",
+                    () -> each.jsonLines("/peers").stream()
+                                    .anyMatch(peer -> peer.path("id").asText().equals(stopped.id()))
+                            ? "it is listed after " + removal
+                            : "",
                     cluster()::logs);
         }
     }
