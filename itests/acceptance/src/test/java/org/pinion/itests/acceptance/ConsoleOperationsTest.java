@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
+import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -116,12 +118,7 @@ class ConsoleOperationsTest {
     @Test
     @Order(2)
     void drainsAPeerFromItsCardAndResumesItInTheRepairTab() throws Exception {
-        String cid = add(
-                "moved",
-                1000,
-                "--replication-min=1",
-                "--replication-max=1",
-                "--allocations=" + cluster.peer(2).id());
+        String cid = addOnlyCopyTo(cluster.peer(2));
         cluster.awaitStatus(first, cid, "pinned", 1);
         assertThat(first.get("/allocations/" + cid).body())
                 .contains(cluster.peer(2).id());
@@ -140,6 +137,27 @@ class ConsoleOperationsTest {
         press("Resume");
         browser.awaitText(".toasts", DOOMED + " is active again");
         assertThat(first.get("/repair/peers").body()).doesNotContain("draining");
+    }
+
+    /** The allocator passes over a wanted peer whose metrics have expired, and those of a test peer last only seconds. */
+    private static String addOnlyCopyTo(TestPeer holder) {
+        List<String> added = new ArrayList<>();
+        Await.until(
+                holder.name() + " is a candidate for a new pin",
+                Duration.ofMinutes(2),
+                () -> {
+                    String cid = add(
+                            "moved-" + added.size(),
+                            1000,
+                            "--replication-min=1",
+                            "--replication-max=1",
+                            "--allocations=" + holder.id());
+                    added.add(cid);
+                    String pin = first.get("/allocations/" + cid).body();
+                    return pin.contains(holder.id()) ? "" : pin;
+                },
+                cluster::logs);
+        return added.get(added.size() - 1);
     }
 
     @Test
