@@ -30,8 +30,10 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.part.Part;
 import org.pinion.toolkit.claim.ClaimRecords;
 import org.pinion.toolkit.job.Schedule;
 import org.pinion.toolkit.table.ChangeLogs;
@@ -53,6 +55,7 @@ final class ClaimFollower {
     private final KindLedger ledger;
     private final ClaimTasks tasks;
     private final ChangeLogs logs;
+    private final Part<Datastore> store;
     /** Has a table's name, a slash and the key at which its scan goes on. */
     private final Schedule scans;
 
@@ -65,6 +68,7 @@ final class ClaimFollower {
     ClaimFollower(KindLedger ledger, ClaimTasks tasks) {
         this.ledger = ledger;
         this.tasks = tasks;
+        store = ledger.parts().of(Datastore.class);
         logs = new ChangeLogs(ledger.parts(), PLACE.with(ledger.name()));
         scans = new Schedule(ledger.parts(), SCANS.with(ledger.name()));
         ledger.records().sources().forEach(source -> sources.put(source.table().name(), source));
@@ -100,7 +104,7 @@ final class ClaimFollower {
 
     private boolean follow(Consumer<RuntimeException> failures) {
         ChangeLogs.Page page = logs.after(logs.saved(), true);
-        if (page == null) {
+        if (page == null || !TrashCharges.isCounted(store.get(), ledger.name())) {
             rescan();
             return true;
         }
@@ -169,6 +173,7 @@ final class ClaimFollower {
                     "the consensus component keeps no log of changed records; use crdt or raft");
         }
         WriteBatch batch = ClaimTasks.newBatch();
+        TrashCharges.stageCounted(batch, ledger.name());
         scans.clear(batch);
         tasks.schedule().clear(batch);
         sources.keySet().forEach(table -> scans.add(batch, new Schedule.Entry(Instant.EPOCH, table + "/", 0)));

@@ -13,8 +13,11 @@
  */
 package org.pinion.claims;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.claim.Claim;
@@ -45,10 +50,27 @@ final class LedgerTrash implements UserTrash {
     /** An end that a wrong clock has dated later than this would count long after its content has left the trash. */
     private static final Duration MAX_CLOCK_LEAD = Duration.ofDays(1);
 
+    private static final int MAX_KEEPERS = 1_000;
+
     private final Ledger ledger;
     private final Parts parts;
     private final InstantSource clock;
     private final Dormant<TrashCharges> charges;
+
+    /** By a user and some content, the claim that was last found to keep it. */
+    private final Map<Map.Entry<String, Cid>, Keeper> keepers =
+            Collections.synchronizedMap(new BoundedMap<>(MAX_KEEPERS, true));
+
+    private record Keeper(KindLedger kind, String id) {
+        boolean keeps(String user, Cid cid) {
+            return kind.records()
+                    .find(cid, id)
+                    .filter(claim -> claim.isLive()
+                            && claim.type() == Claim.Type.CONTENT
+                            && claim.user().equals(user))
+                    .isPresent();
+        }
+    }
 
     LedgerTrash(Ledger ledger, Parts parts, InstantSource clock) {
         this.ledger = ledger;
@@ -99,7 +121,8 @@ final class LedgerTrash implements UserTrash {
                 && ended < latestMillis()
                 && !kind.erasures().covers(claim)
                 && (claim.type() == Claim.Type.INTERNAL || rules.standing(claim) != UndoRules.Standing.OBSOLETE)
-                && !keeps(claim.user(), claim.cid())) {
+                // A live claim of the user removes the charge, so one that exists spares the search.
+                && (known.isPresent() || !keeps(claim.user(), claim.cid()))) {
             charges.get()
                     .add(new TrashCharges.Charge(
                             kind.name(),
@@ -111,15 +134,25 @@ final class LedgerTrash implements UserTrash {
         }
     }
 
+    /**
+     * Lists the owners only after the end of the claim that it found last time. It takes the first by a hash, so whatever the order in which
+     * n equal claims end, they cause about ln n listings.
+     */
     private boolean keeps(String user, Cid cid) {
-        return kinds().stream()
-                .map(KindLedger::records)
-                .filter(records -> records.mayOwn(cid))
-                .flatMap(records -> records.owners(cid).stream()
-                        .flatMap(owner -> records.find(cid, owner.id().id()).stream()))
-                .anyMatch(claim -> claim.isLive()
-                        && claim.type() == Claim.Type.CONTENT
-                        && claim.user().equals(user));
+        Map.Entry<String, Cid> content = Map.entry(user, cid);
+        Keeper last = keepers.get(content);
+        if (last != null && kinds().contains(last.kind) && last.keeps(user, cid)) {
+            return true;
+        }
+        Optional<Keeper> found = kinds().stream()
+                .filter(kind -> kind.records().mayOwn(cid))
+                .flatMap(kind -> kind.records().owners(cid).stream()
+                        .map(owner -> new Keeper(kind, owner.id().id())))
+                .sorted(Comparator.comparing(keeper -> Multihash.sha256(keeper.id.getBytes(StandardCharsets.UTF_8))))
+                .filter(keeper -> keeper.keeps(user, cid))
+                .findFirst();
+        found.ifPresent(keeper -> keepers.put(content, keeper));
+        return found.isPresent();
     }
 
     /** Applies a record of {@link Erasures} that exists. */

@@ -64,6 +64,13 @@ final class TrashCharges {
             ColumnCodec.LONG,
             "the bytes in a user's trash");
 
+    private static final Column<String, byte[]> COUNTED = Column.derived(
+            Space.META,
+            "ledger/trash/k/",
+            ColumnCodec.TEXT.describedAs("kind"),
+            ColumnCodec.EMPTY,
+            "a scan has been started that counts all ended claims of a kind");
+
     /**
      * An ended claim that counts.
      *
@@ -76,6 +83,15 @@ final class TrashCharges {
 
     TrashCharges(Parts parts) {
         store = parts.of(Datastore.class);
+    }
+
+    /** Whether the claims that ended under a release without these rows count too, or will after the running scan. */
+    static boolean isCounted(Datastore disk, String kind) {
+        return COUNTED.contains(disk, kind);
+    }
+
+    static void stageCounted(WriteBatch batch, String kind) {
+        batch.mark(COUNTED, kind);
     }
 
     long bytesOf(String user) {

@@ -13,6 +13,7 @@
  */
 package org.pinion.buckets;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,11 +31,15 @@ import org.pinion.buckets.api.Precondition;
 import org.pinion.buckets.api.Upload;
 import org.pinion.itests.simulator.SimulatedClient;
 import org.pinion.itests.simulator.SimulatedCluster;
+import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
 
 /** A user's trash may be as large as that user's quota. An object has 1,000 bytes. */
 class TrashQuotaTest {
@@ -206,5 +211,23 @@ class TrashQuotaTest {
         assertThat(buckets.trash(0)).containsExactlyInAnyOrder("other/key", "photos/spared");
         assertHeld(1, true);
         assertHeld(2, false);
+    }
+
+    @Test
+    void whatWasDeletedUnderAReleaseWithoutTheCountersCountsAfterTheUpgrade() {
+        start(SimulatedCluster.Mode.CRDT, 2500);
+        fill();
+        cluster.settle();
+        SimulatedPeer upgraded = cluster.peer(1);
+        upgraded.kill();
+        upgraded.disk.write(
+                new WriteBatch()
+                        .deleteRange(Space.META, "ledger/trash/".getBytes(UTF_8), "ledger/trash0".getBytes(UTF_8)),
+                Datastore.Durability.SYNC);
+
+        buckets.restart(1);
+        cluster.settle();
+
+        assertThat(trash(1)).isEqualTo(3000);
     }
 }
