@@ -30,6 +30,10 @@ public final class TrashProtocol {
     public static final Query<Query.Empty, Info> INFO =
             new Query<>("trash.info", Query.Empty.class, Info.class, Duration.ofSeconds(5));
 
+    /** Asks a peer's tracker whether it keeps unpinned copies for a trash, which it also does while the trash is stopped. */
+    public static final Query<Query.Empty, Expected> EXPECTED =
+            new Query<>("trash.expected", Query.Empty.class, Expected.class, Duration.ofSeconds(5));
+
     /** Asks for the CIDs that match a filter. */
     public static final Query<Find, Matches> FIND =
             new Query<>("trash.find", Find.class, Matches.class, Duration.ofMinutes(1));
@@ -63,6 +67,9 @@ public final class TrashProtocol {
             new Query<>("trash.give-way", RepairSpace.class, Freed.class, Duration.ofMinutes(10));
 
     private TrashProtocol() {}
+
+    /** Whether a peer is meant to have a trash. */
+    public record Expected(boolean trash) {}
 
     /** The CIDs that a peer keeps. */
     public record Keepers(List<Keeper> kept) {}

@@ -27,6 +27,7 @@ import org.pinion.json.model.repair.PeerState;
 import org.pinion.json.model.repair.RepairStatus;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.drain.DrainReport;
+import org.pinion.maintenance.repair.drain.TrashPass;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.maintenance.repair.peers.Departure;
 import org.pinion.maintenance.repair.peers.PeerStates;
@@ -204,6 +205,9 @@ public final class StatusDocuments {
 
     /** Why a drain is stalled, with the next step. */
     public static String describeStall(DrainReport report) {
+        if (report.example().isEmpty()) {
+            return TrashPass.STOPPED;
+        }
         return ReportTexts.pins(report.blocked()) + " cannot be moved, for example " + report.example()
                 + ". Add a peer, free some space, lower the replication factor or mount a failed disk; \"ipfs-cluster-ctl status CID\" shows failures."
                 + " If it is in the trash, \"trash empty CID\" gives it up";

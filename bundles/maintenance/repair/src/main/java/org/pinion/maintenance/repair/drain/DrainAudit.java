@@ -173,7 +173,7 @@ public final class DrainAudit implements AutoCloseable {
     private boolean takeTrash() {
         TrashProtocol.HandedOver page = trash.next();
         counts.merge(Outcome.COPYING, (long) page.copying().size(), Long::sum);
-        counts.merge(Outcome.BLOCKED, (long) page.blocked().size(), Long::sum);
+        counts.merge(Outcome.BLOCKED, page.blocked().size() + (trash.isUnknown() ? 1L : 0L), Long::sum);
         if (example == null && !page.blocked().isEmpty()) {
             example = page.blocked().get(0);
         }
@@ -326,9 +326,14 @@ public final class DrainAudit implements AutoCloseable {
         return unsafeEverywhere;
     }
 
-    /** One of the blocked pins; empty if there is none. */
+    /** One of the blocked pins; empty if there is none, or if a stopped trash counts as one. */
     public String example() {
         return example == null ? "" : example.toString();
+    }
+
+    /** Whether the peer's trash could not be read because it is stopped. */
+    public boolean isTrashStopped() {
+        return trash.isUnknown();
     }
 
     @Override

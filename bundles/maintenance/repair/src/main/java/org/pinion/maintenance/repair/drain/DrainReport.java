@@ -27,7 +27,7 @@ import org.pinion.maintenance.repair.peers.Departure;
  * @param secondsLeft an estimate; negative if there is none
  * @param underReplicated pins with too few complete copies, of which the peer has none either
  * @param blocked pins that need the peer's copy and that no other peer is fetching
- * @param example one of those; empty if there is none
+ * @param example one of those; empty if there is none, or if a stopped trash counts as one
  * @param stalledSeconds for how long pins have been blocked and nothing else has moved
  */
 public record DrainReport(

@@ -127,6 +127,12 @@ final class OnlyCopyCheck implements PeerEvacuation.Job {
             trash = new TrashPass(parts, peer, context.cluster(), false);
         }
         List<Cid> only = trash.next().blocked();
+        if (trash.isUnknown()) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    parts.name(peer) + " was not removed: it does not respond, and " + TrashPass.STOPPED
+                            + ", and run this command again; --force removes the peer regardless, which can lose content");
+        }
         if (!only.isEmpty()) {
             throw new ClusterException(
                     ErrorCode.NOT_ENOUGH_PEERS,

@@ -32,6 +32,7 @@ import org.pinion.json.model.repair.PeerState;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.drain.DrainAudit;
 import org.pinion.maintenance.repair.drain.DrainReport;
+import org.pinion.maintenance.repair.drain.TrashPass;
 import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.maintenance.repair.peers.Departure;
@@ -180,7 +181,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
         atRisk = Objects.requireNonNullElse(row.pinsBlocked(), 0L);
         if (atRisk > 0) {
             example = Objects.requireNonNullElse(row.example(), "");
-            throw stalled();
+            throw example.isEmpty() ? trashStopped() : stalled();
         }
         return POLL;
     }
@@ -213,6 +214,9 @@ final class RemovalDrain implements PeerEvacuation.Job {
                 return pass.delay();
             }
             pass.close();
+            if (pass.isTrashStopped()) {
+                throw trashStopped();
+            }
             catchUp.run();
             remaining = pass.remaining();
             if (remaining == 0 && arrivals.get() == before) {
@@ -235,6 +239,13 @@ final class RemovalDrain implements PeerEvacuation.Job {
             ownsState = false;
         }
         done = true;
+    }
+
+    private ClusterException trashStopped() {
+        return new ClusterException(
+                ErrorCode.UNAVAILABLE,
+                peer + " was not removed: " + TrashPass.STOPPED
+                        + ", and run this command again; --force removes the peer regardless, which can lose content");
     }
 
     private ClusterException stalled() {

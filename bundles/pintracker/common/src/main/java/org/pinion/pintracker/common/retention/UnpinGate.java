@@ -26,6 +26,8 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.RemovedPins;
+import org.pinion.toolkit.internal.TrashProtocol;
+import org.pinion.toolkit.query.Queries;
 
 /**
  * Decides whether the copy of a CID that left the pin set is kept, by asking {@link UnpinRetention}. While that service is absent,
@@ -51,24 +53,36 @@ public final class UnpinGate {
         retention = parts.of(UnpinRetention.class);
         state = parts.of(PinState.class);
         config = parts.of(ClusterConfig.class);
+        new Queries(parts)
+                .answer(
+                        TrashProtocol.EXPECTED,
+                        (caller, request) -> new TrashProtocol.Expected(!hasShare() && expectsTrash()));
         retention.listen(() -> lane.executeAlways(this::serviceChanged));
         lane.executeAlways(this::serviceChanged);
     }
 
     /** Whether the copy of a CID that is not in the pin set stays pinned for now. Any thread. */
     public boolean keeps(Cid cid) {
-        ClusterConfig current = config.now();
-        if (current != null && !current.share().isAll()) {
+        if (hasShare()) {
             return false; // unpinned content would displace pins from a follower's share
         }
         UnpinRetention service = retention.now();
         if (service != null) {
             return service.retains(cid);
         }
-        PinState pins = state.now();
-        boolean expected = pins == null || (pins instanceof RemovedPins journal && journal.recordsRemovals());
+        boolean expected = expectsTrash();
         postponed = expected;
         return expected;
+    }
+
+    private boolean hasShare() {
+        ClusterConfig current = config.now();
+        return current != null && !current.share().isAll();
+    }
+
+    private boolean expectsTrash() {
+        PinState pins = state.now();
+        return pins == null || (pins instanceof RemovedPins journal && journal.recordsRemovals());
     }
 
     /** The problem of copies that wait for an absent trash. Any thread; never blocks. */
