@@ -26,4 +26,7 @@ public interface UnpinnedBlocks {
      * that other pins share do not count.
      */
     Map<Cid, String> keepers(List<Cid> roots);
+
+    /** Notes an erasure: the next collection that an operator asks for leaves the bytes of removed blocks in no file of the datastore. */
+    void purgeAtNextCollection();
 }

@@ -42,6 +42,7 @@ final class CompactionRound {
     private final boolean requested;
     private final Set<Long> visited = new HashSet<>();
     private final Set<Long> skippedDisks = new HashSet<>();
+    private final Set<Long> purged = new HashSet<>();
     /** The segment that is being emptied; 0 for none. */
     private long current;
     /** The blocks that end behind this position have been dealt with. */
@@ -59,6 +60,12 @@ final class CompactionRound {
         this.requested = requested;
         catalog = files.catalog();
         rows = catalog.rows();
+    }
+
+    /** Makes any garbage enough for the segments with these numbers. */
+    CompactionRound alsoEmptying(Set<Long> numbers) {
+        purged.addAll(numbers);
+        return this;
     }
 
     /** Why a segment could not be emptied; null if none failed. */
@@ -151,7 +158,7 @@ final class CompactionRound {
                 return false;
             }
             return segment.live() == 0
-                    || segment.garbage() > (tight ? 0 : segment.live() / 3)
+                    || segment.garbage() > (tight || purged.contains(segment.number()) ? 0 : segment.live() / 3)
                     || hasLostBlocks(segment)
                     || crowded.contains(disk.id())
                     || (needsDescriptions(segment)

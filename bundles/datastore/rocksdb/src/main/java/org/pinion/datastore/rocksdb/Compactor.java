@@ -40,13 +40,21 @@ final class Compactor {
         this.freeSpace = freeSpace;
     }
 
-    /** Compacts a family, and its files of large values if {@code movesBlobs}; the caller keeps the database open. One at a time. */
-    synchronized void compact(ColumnFamilyHandle family, boolean movesBlobs) throws RocksDBException {
+    /** Which files of large values a compaction empties. */
+    enum Blobs {
+        NONE,
+        WORTHWHILE,
+        /** All, if any has garbage. The engine chooses them only by their age. */
+        ALL
+    }
+
+    /** Returns whether no removed value is left in the family's files. The caller keeps the database open. One at a time. */
+    synchronized boolean compact(ColumnFamilyHandle family, Blobs blobs) throws RocksDBException {
         compact(family, BottommostLevelCompaction.kIfHaveCompactionFilter);
-        for (int step = 0; movesBlobs && step < MOST_STEPS && !cancelled; step++) {
-            double share = shareToEmpty(family);
+        for (int step = 0; blobs != Blobs.NONE && step < MOST_STEPS && !cancelled; step++) {
+            double share = shareToEmpty(family, blobs == Blobs.ALL);
             if (share == 0) {
-                return;
+                break;
             }
             db.setOptions(
                     family,
@@ -59,23 +67,34 @@ final class Compactor {
             } finally {
                 db.setOptions(family, Tuning.LEAVE_BLOBS);
             }
+            if (share == 1) {
+                // Whatever garbage there is now comes from later removals.
+                return !cancelled;
+            }
         }
+        return !cancelled && blobGarbage(family) == 0;
     }
 
     /** The share of the files of large values, oldest first, that the next step empties; 0 = it is not worth it. */
-    private double shareToEmpty(ColumnFamilyHandle family) throws RocksDBException {
+    private double shareToEmpty(ColumnFamilyHandle family, boolean purges) throws RocksDBException {
         long bytes = db.getLongProperty(family, "rocksdb.live-blob-file-size");
         long files = db.getLongProperty(family, "rocksdb.num-blob-files");
-        long garbage = db.getLongProperty(family, "rocksdb.live-blob-file-garbage-size");
+        long garbage = blobGarbage(family);
 
         boolean tight = freeSpace.available() < garbage;
-        if (files == 0 || garbage < (tight ? Tuning.BLOB_FILE_BYTES : Math.max(bytes / 4, Tuning.BLOB_FILE_BYTES))) {
+        long enough = tight ? Tuning.BLOB_FILE_BYTES : Math.max(bytes / 4, Tuning.BLOB_FILE_BYTES);
+        if (files == 0 || garbage < (purges ? 1 : enough)) {
             return 0;
         }
         long spare = roomForCopies(freeSpace.available(), freeSpace.look().free());
         long atOnce = Math.min(files, spare / Math.max(1, bytes / files));
         // a little more than the quotient, which the engine rounds down
         return atOnce == 0 ? 0 : Math.min(1, (atOnce + 0.5) / files);
+    }
+
+    /** The bytes of removed values in the files of large values. */
+    private long blobGarbage(ColumnFamilyHandle family) throws RocksDBException {
+        return db.getLongProperty(family, "rocksdb.live-blob-file-garbage-size");
     }
 
     /** Bytes that one step may write before it frees any: what content may take, or half of all that is free. */

@@ -23,9 +23,11 @@ import java.util.concurrent.locks.StampedLock;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.PurgeableStore;
 import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.StoreFolder;
@@ -41,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * copies a value four times and computes its checksum in software on one thread, which would limit every large fetch. A block is
  * either a row of {@code BLOCKS} or has a {@link Place}. Thread-safe.
  */
-final class PackingStore extends ForwardingDatastore implements OpenDatastore, RecoveredBlocks.Source {
+final class PackingStore extends ForwardingDatastore implements OpenDatastore, PurgeableStore, RecoveredBlocks.Source {
     /** The format of a store from its first segment on. */
     static final int FORMAT = 5;
 
@@ -408,6 +410,22 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, R
     public long availableBytes() {
         // Content needs rows in the index, too.
         return rows.availableBytes() == 0 ? 0 : files.usage().available();
+    }
+
+    @Override
+    public void purgeBlocks() {
+        String obstacle;
+        try {
+            obstacle = maintenance().purge();
+            schedule(unconvertedBytes() > 0);
+        } catch (IOException e) {
+            throw RocksFailures.of("compacting", rows.folder(), e);
+        } finally {
+            rows.purgeBlocks();
+        }
+        if (obstacle != null) {
+            throw new ClusterException(ErrorCode.STORAGE, obstacle);
+        }
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.FullDisk;
+import org.pinion.spi.datastore.PurgeableStore;
 import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.ScrubbableStore;
 import org.pinion.spi.datastore.StoreDisks;
@@ -44,6 +45,7 @@ import org.pinion.spi.start.Restartable;
 /** The store of this peer, in {@code pinion/data/rocksdb} of its folder, or in an absolute {@code folder} of its own. */
 final class RocksDatastore extends ForwardingDatastore
         implements ScrubbableStore,
+                PurgeableStore,
                 StoreDisks,
                 RecoveredBlocks.Source,
                 Restartable,
@@ -106,6 +108,11 @@ final class RocksDatastore extends ForwardingDatastore
 
     void configure(List<DiskSetting> disks) {
         store.configure(disks);
+    }
+
+    @Override
+    public void purgeBlocks() {
+        store.purgeBlocks();
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -350,6 +351,21 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
 
     @Override
     public void compact(Space space) {
+        var unused = compact(space, Compactor.Blobs.WORTHWHILE);
+    }
+
+    /** Leaves no removed block in a log, a table or a blob file, or fails. */
+    void purgeBlocks() {
+        if (!compact(Space.BLOCKS, Compactor.Blobs.ALL)) {
+            throw new ClusterException(
+                    ErrorCode.STORAGE,
+                    "the files in " + folder
+                            + " could not be rewritten, because the disk is too full or one is corrupt");
+        }
+    }
+
+    private boolean compact(Space space, Compactor.Blobs blobs) {
+        AtomicBoolean clean = new AtomicBoolean();
         AtomicInteger attempts = new AtomicInteger();
         change("compacting", now -> {
             now.room.dropLogs();
@@ -362,11 +378,12 @@ final class RocksStore implements OpenDatastore, RocksCursor.Owner {
             }
             // A repetition must not meet the same corrupt blob.
             boolean movesBlobs = attempts.getAndIncrement() == 0;
-            now.compactor.compact(now.engine.family(space), movesBlobs);
+            clean.set(now.compactor.compact(now.engine.family(space), movesBlobs ? blobs : Compactor.Blobs.NONE));
             if (movesBlobs && space == Space.BLOCKS) {
                 damage.blobsCompacted();
             }
         });
+        return clean.get();
     }
 
     /** Takes the use lock; to be followed by {@link #leave}. Fails once the store is closed. */

@@ -15,6 +15,7 @@ package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -24,6 +25,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Space;
@@ -293,7 +295,33 @@ final class StoreMaintenance {
 
     /** Frees the space of removed blocks before it returns, as far as the disks allow. */
     void compact() throws IOException {
-        CompactionRound requested = new CompactionRound(files, mover, true);
+        compact(new CompactionRound(files, mover, true));
+    }
+
+    /** Empties every segment that has any garbage now. Returns why removed blocks are still in a file; null if they are in none. */
+    @Nullable
+    String purge() throws IOException {
+        Set<Long> dirty = catalog.all().stream()
+                .filter(segment -> segment.garbage() > 0)
+                .map(Segment::number)
+                .collect(Collectors.toSet());
+        CompactionRound requested = new CompactionRound(files, mover, true).alsoEmptying(dirty);
+        compact(requested);
+        if (files.usage().packBytes() > 0) {
+            return "the packs of an earlier release are still being converted";
+        }
+        return dirty.stream()
+                .map(catalog::get)
+                .filter(Objects::nonNull)
+                .filter(segment -> segment.garbage() > 0)
+                .findFirst()
+                .map(segment -> "the segment " + segment.number() + " could not be rewritten: "
+                        + Objects.requireNonNullElse(
+                                requested.failure(), "it is being read, or \"disks ls\" shows a problem of its disk"))
+                .orElse(null);
+    }
+
+    private void compact(CompactionRound requested) throws IOException {
         boolean more = true;
         for (boolean first = true; more; first = false) {
             moving.lock();

@@ -41,6 +41,9 @@ public final class GarbageLedger {
     private static final SingleRow<Cid> SWEPT_TO = SingleRow.derived(
             Space.NODE, "m/sweep", ColumnCodec.CID, "the position of an unfinished collection of a large store");
 
+    private static final SingleRow<byte[]> ERASED = SingleRow.source(
+            Space.NODE, "m/erased", ColumnCodec.EMPTY, "the trash was emptied, and the files may still have the bytes");
+
     private final Datastore datastore;
     private final AtomicLong version = new AtomicLong(1);
     private final AtomicLong cachedBytes = new AtomicLong();
@@ -49,10 +52,12 @@ public final class GarbageLedger {
     private volatile boolean remembered;
     private volatile @Nullable Cid interruptedAt;
     private boolean hasPosition;
+    private volatile long erasure;
 
     GarbageLedger(Datastore datastore) {
         this.datastore = datastore;
         try {
+            erasure = ERASED.exists(datastore) ? 1 : 0;
             remembered = COLLECTED.exists(datastore);
             Cid position = SWEPT_TO.get(datastore);
             interruptedAt = position;
@@ -105,6 +110,25 @@ public final class GarbageLedger {
             datastore.write(batch, Datastore.Durability.LATER);
         } catch (ClusterException refused) {
             LOG.debug("the state of garbage collection was not stored: {}", refused.getMessage());
+        }
+    }
+
+    /** Records that content was erased. Call it after its unpin. */
+    public synchronized void erased() {
+        erasure++;
+        write(new WriteBatch(Purpose.MAKING_ROOM).mark(ERASED));
+    }
+
+    /** Changes with every erasure; 0 if none waits for a purge of the datastore's files. */
+    public long erasure() {
+        return erasure;
+    }
+
+    /** Records that a collection that began at the given {@link #erasure} has purged the files. */
+    public synchronized void purged(long begunAt) {
+        if (erasure == begunAt) {
+            erasure = 0;
+            write(new WriteBatch().delete(ERASED));
         }
     }
 

@@ -56,6 +56,7 @@ public final class GarbageCollector implements Cursor<Removed> {
     private long removedBlocks;
     private long removedBytes;
     private long pendingBlocks;
+    private long erasure;
     private boolean isResumable;
     private boolean begun;
     private boolean closed;
@@ -79,6 +80,12 @@ public final class GarbageCollector implements Cursor<Removed> {
     /** Leaves out the blocks that were swept before a restart. */
     GarbageCollector resuming() {
         sweptTo = store.garbage().interruptedAt();
+        return this;
+    }
+
+    /** Also removes the bytes of removed blocks from the datastore's files, if content was erased since that was last done. */
+    GarbageCollector purging() {
+        erasure = store.garbage().erasure();
         return this;
     }
 
@@ -182,12 +189,22 @@ public final class GarbageCollector implements Cursor<Removed> {
             return;
         }
         try {
-            GcCompaction.runIfWorthwhile(store);
+            if (erasure == 0) {
+                GcCompaction.runIfWorthwhile(store);
+            } else {
+                GcCompaction.purge(store);
+                if (pendingBlocks == 0 && marker.obstacle() == null) {
+                    store.garbage().purged(erasure);
+                }
+            }
         } catch (ClusterException failed) {
             if (failed.code() != ErrorCode.STORAGE) {
                 throw failed;
             }
-            results.add(new Removed(null, "the space of removed blocks was not freed: " + failed.getMessage()));
+            String what = erasure == 0
+                    ? "the space of removed blocks was not freed: "
+                    : "erased content may still be in the datastore's files, so run \"ipfs gc\" again when this is resolved: ";
+            results.add(new Removed(null, what + failed.getMessage()));
         }
     }
 

@@ -17,6 +17,7 @@ import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.PurgeableStore;
 import org.pinion.spi.datastore.Space;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,21 @@ final class GcCompaction {
             datastore.compact(Space.BLOCKS);
             store.garbage().compacted(removed);
         }
+    }
+
+    /** Compacts whatever it costs, as an erasure needs it. */
+    static void purge(Blockstore store) {
+        Datastore datastore = store.datastore();
+        long removed = store.garbage().uncompactedBytes();
+        if (datastore.availableBytes() == 0) {
+            compactIndexIfItFits(datastore);
+        }
+        if (datastore instanceof PurgeableStore files) {
+            files.purgeBlocks();
+        } else {
+            datastore.compact(Space.BLOCKS);
+        }
+        store.garbage().compacted(removed);
     }
 
     /** The index can be larger than the free space, and must not keep the blocks from being compacted, which makes room for it. */

@@ -137,7 +137,14 @@ final class GcRunner {
         }
         status.started();
         GarbageCollector collector = new GarbageCollector(repo.blocks(), marker, skip);
-        return new Run(repo, trigger == GcTrigger.RESUMED ? collector.resuming() : collector, trigger);
+        return new Run(
+                repo,
+                switch (trigger) {
+                    case RESUMED -> collector.resuming();
+                    case OPERATOR -> collector.purging();
+                    case WATERMARK, FULL -> collector;
+                },
+                trigger);
     }
 
     /** See {@link SingleBlockRemoval#remove}. */

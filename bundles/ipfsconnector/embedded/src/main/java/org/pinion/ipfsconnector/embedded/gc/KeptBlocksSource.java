@@ -111,6 +111,11 @@ public final class KeptBlocksSource implements KeptBytesSource, UnpinnedBlocks {
         return keepers;
     }
 
+    @Override
+    public void purgeAtNextCollection() {
+        repos.get().blocks().garbage().erased();
+    }
+
     private static Optional<String> keeper(NodeRepo repo, Cid root, Predicate<Cid> isHeld) {
         Function<Cid, Optional<PinStore.Root>> pinOf =
                 block -> repo.pins().index().findPin(block, any -> true);
