@@ -56,9 +56,14 @@ final class RemovalJournal implements RemovedPins {
         recording = ON.exists(store);
     }
 
-    /** Stages the entry of a removed pin if the journal is on. */
+    /** Stages the entry of a removed pin if the journal is on. A direct pin does not replace one with more content. */
     void stage(WriteBatch batch, @Nullable Pin removed) {
-        if (recording && removed != null) {
+        if (recording
+                && removed != null
+                && (removed.maxDepth() != 0
+                        || removedPin(removed.cid())
+                                .filter(earlier -> earlier.maxDepth() != 0)
+                                .isEmpty())) {
             batch.put(REMOVED, removed.cid(), codec.encode(removed));
         }
     }

@@ -23,7 +23,7 @@ import org.pinion.spi.flow.Cursor;
 /**
  * Implemented by a {@link PinState} that can keep a journal of removed pins. A removal and its journal entry are one write, so
  * the reader misses no removal, whatever crashes or is stopped. The journal has the latest removal of each CID, also if the CID
- * was pinned again since. It has one reader, which forgets the entries that it has processed. Any thread; may block on the disk.
+ * was pinned again since; that of a direct pin does not replace that of a recursive one. It has one reader, which forgets the entries that it has processed. Any thread; may block on the disk.
  */
 @ConsumerType
 public interface RemovedPins {

@@ -62,6 +62,11 @@ class TrashBesideKuboTest {
 
             ours.unpin(cid);
             awaitStatus(cluster, cid, "unpinned");
+            assertThat(ours.post("/trash/restore?pin=kept").body()).contains("restored " + cid + " (kept) from ours");
+            awaitStatus(cluster, cid, "pinned");
+            assertThat(kubo.ipfs("pin", "ls", "--type", "recursive")).contains(cid);
+            ours.unpin(cid);
+            awaitStatus(cluster, cid, "unpinned");
             assertThat(ours.json("/trash").path("peers").findValuesAsText("supported"))
                     .containsExactlyInAnyOrder("true", "false");
             assertThat(kubo.ipfs("pin", "ls")).contains(cid);

@@ -71,7 +71,7 @@ public final class SimulatedContent {
     }
 
     boolean canFetch(SimulatedPeer peer, Pin pin) {
-        return !withdrawn.contains(pin.cid())
+        return !withdrawn.contains(SimulatedNode.rootOf(pin.cid()))
                 || cluster.peers.stream()
                         .anyMatch(other -> other.node.up
                                 && other.node.has(pin)

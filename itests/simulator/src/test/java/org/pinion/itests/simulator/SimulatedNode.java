@@ -43,6 +43,7 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsconnector.IpfsScrub;
 import org.pinion.spi.ipfsconnector.StoredBlock;
 import org.pinion.spi.ipfsconnector.UnavailableCopies;
+import org.pinion.toolkit.internal.TrashAnchor;
 
 /** An IPFS node that collects garbage at once, so that a wrong unpin always costs the copy. It survives restarts of its peer. */
 public final class SimulatedNode
@@ -87,8 +88,18 @@ public final class SimulatedNode
         receipts = new SimulatedReceipts(peer, this);
     }
 
+    /** The content that a pin of a CID keeps. */
+    static Cid rootOf(Cid cid) {
+        return TrashAnchor.rootOf(cid).orElse(cid);
+    }
+
+    private boolean isPinnedWhole(Cid root) {
+        return pins.get(root) == IpfsPinStatus.RECURSIVE
+                || pins.containsKey(TrashAnchor.of(root).cid());
+    }
+
     boolean has(Pin pin) {
-        return copies.contains(pin.cid())
+        return copies.contains(rootOf(pin.cid()))
                 || (pin.maxDepth() == 0 && (pins.containsKey(pin.cid()) || receipts.hasRoot(pin.cid())));
     }
 
@@ -136,7 +147,7 @@ public final class SimulatedNode
             String error = obstacle(pin);
             if (error.isEmpty() && (has(pin) || content.canFetch(peer, pin))) {
                 if (pin.maxDepth() != 0) {
-                    copies.add(pin.cid());
+                    copies.add(rootOf(pin.cid()));
                 }
                 pins.put(pin.cid(), pin.maxDepth() == 0 ? IpfsPinStatus.DIRECT : IpfsPinStatus.RECURSIVE);
                 done.complete(null);
@@ -179,8 +190,9 @@ public final class SimulatedNode
             if (pins.containsKey(cid)) {
                 content.beforeLoss.accept(peer, cid);
             }
-            if (pins.remove(cid) != null && !receipts.spares(cid)) {
-                delete(cid);
+            Cid root = rootOf(cid);
+            if (pins.remove(cid) != null && !isPinnedWhole(root) && !receipts.spares(root)) {
+                delete(root);
             }
             return null;
         });
@@ -208,7 +220,7 @@ public final class SimulatedNode
 
     @Override
     public Cursor<RepoGc.Removed> collectGarbage() {
-        copies.removeIf(cid -> pins.get(cid) != IpfsPinStatus.RECURSIVE && !receipts.has(cid));
+        copies.removeIf(cid -> !isPinnedWhole(cid) && !receipts.has(cid));
         return Cursor.empty();
     }
 

@@ -333,7 +333,7 @@ public final class SimulatedProcess {
         }
         Object component = switch (feature) {
             case SIZES -> new SizesComponent(context, section("maintenance.sizes"), secrets, executors);
-            case TRASH -> new TrashComponent(context, section("maintenance.trash"), executors);
+            case TRASH -> new TrashComponent(context, section("maintenance.trash"), executors, secrets);
             case REPAIR -> new RepairComponent(context, section("maintenance.repair"), executors, secrets);
             case REBALANCE -> new RebalanceComponent(context, section("maintenance.rebalance"), executors);
             case CLAIMS -> new ClaimsComponent(context, executors);

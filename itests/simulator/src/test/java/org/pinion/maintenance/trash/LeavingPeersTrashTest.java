@@ -25,10 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.simulator.Feature;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.RemovedPins;
 
 /** The trash does not leave with a peer. Only C has the content, and the retention is an hour. */
 class LeavingPeersTrashTest {
@@ -130,5 +133,56 @@ class LeavingPeersTrashTest {
         assertThatThrownBy(() -> a.operator().removePeer(c.id.toString()))
                 .hasMessageContainingAll("was not removed", X.toString(), "trash");
         assertThat(a.operator().forceRemoval(c.id.toString()).done()).isTrue();
+    }
+
+    @Test
+    void aPeerWhoseTrashIsStoppedIsNotSafeToRemoveUntilItRuns() {
+        trashOnC(SimulatedCluster.Mode.CRDT, List.of(X));
+        c.process().stop(Feature.TRASH);
+
+        assertThatThrownBy(() -> a.operator().removePeer(c.id.toString()))
+                .hasMessageContainingAll("was not removed", "trash is not running", "pinion-maintenance-trash");
+        assertThatThrownBy(() -> a.operator().lines("PeerDrain", "peer=" + c.id, "wait=true"))
+                .hasMessageContainingAll("trash is not running", "pinion-maintenance-trash");
+
+        c.process().start(Feature.TRASH);
+        cluster.run(Duration.ofMinutes(2));
+        assertThat(a.operator().removePeer(c.id.toString()).done()).isTrue();
+        assertThat(stayingHolders(X)).hasSize(1);
+    }
+
+    @Test
+    void aPeerThatDoesNotRespondIsNotRemovedByPeersWhoseTrashIsStopped() {
+        trashOnC(SimulatedCluster.Mode.CRDT, List.of(X));
+        c.kill();
+        a.process().stop(Feature.TRASH);
+        assertThatThrownBy(() -> a.operator().removePeer(c.id.toString()))
+                .hasMessageContainingAll("was not removed", X.toString());
+
+        cluster.peer(1).process().stop(Feature.TRASH);
+        assertThatThrownBy(() -> a.operator().removePeer(c.id.toString()))
+                .hasMessageContainingAll("was not removed", "trash is not running");
+    }
+
+    @Test
+    void aPeerThatNeverHadATrashIsRemoved() {
+        trashOnC(SimulatedCluster.Mode.CRDT, List.of());
+        c.process().stop(Feature.TRASH);
+        ((RemovedPins) c.get(PinState.class)).recordRemovals(false);
+
+        assertThat(a.operator().removePeer(c.id.toString()).done()).isTrue();
+    }
+
+    @Test
+    void aPeerThatHasTakenItOverAndDoesNotRespondIsRemovedOnlyByForce() {
+        trashOnC(SimulatedCluster.Mode.CRDT, List.of(X));
+        a.operator().removePeer(c.id.toString());
+        c.kill();
+        cluster.settle();
+        SimulatedPeer taker = cluster.peer(stayingHolders(X).get(0));
+        taker.kill();
+
+        assertThatThrownBy(() -> cluster.peer(1 - taker.index).operator().removePeer(taker.id.toString()))
+                .hasMessageContainingAll("was not removed", X.toString(), "trash");
     }
 }

@@ -56,10 +56,13 @@ record ClaimCopies(TrashScope scope, PinState state) {
         claims.forEach(claim -> state.get(claim.cid()).ifPresent(pin -> pinned.put(claim.cid(), pin)));
         Map<Cid, TrashedPin> trashed = scope.cluster()
                 .lookup(claims.stream()
-                        .filter(claim -> claim.type() != Claim.Type.EMPTY && !pinned.containsKey(claim.cid()))
+                        .filter(claim -> claim.type() != Claim.Type.EMPTY
+                                && (!pinned.containsKey(claim.cid()) || TrashEntry.isDirect(pinned.get(claim.cid()))))
                         .map(Claim::cid)
                         .distinct()
                         .toList());
+        // The trash lists a CID that is pinned directly only if it has more of the content.
+        pinned.keySet().removeAll(trashed.keySet());
         return claims.stream()
                 .map(claim -> found(claim, pinned.get(claim.cid()), trashed.get(claim.cid())))
                 .toList();

@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -38,6 +39,7 @@ import org.pinion.spi.pintracker.UnpinRetention;
 import org.pinion.spi.state.PinCodec;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.RemovedPins;
+import org.pinion.toolkit.internal.TrashAnchor;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashRetention;
 import org.pinion.toolkit.table.PolicyGate;
@@ -52,6 +54,7 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
     /** Beyond this many changes, the journal is scanned instead. */
     private static final int MAX_CHANGES = 65_536;
 
+    private final PeerId self;
     private final Executors executors;
     private final Part<Datastore> datastore;
     private final Part<PinState> state;
@@ -65,7 +68,8 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
     private volatile @Nullable TrashStore opened;
 
     /** {@code changed} is called when {@link #update} has work; it must not block. */
-    LocalTrash(Executors executors, Parts parts, PolicyGate policy, Runnable changed) {
+    LocalTrash(PeerId self, Executors executors, Parts parts, PolicyGate policy, Runnable changed) {
+        this.self = self;
         this.policy = policy;
         this.executors = executors;
         this.changed = changed;
@@ -130,6 +134,14 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
         return state.get().contains(cid);
     }
 
+    /** Whether the pin set has all the content of an entry again, so that there is nothing to restore. */
+    boolean isLive(TrashEntry entry) {
+        return state.get()
+                .get(entry.cid())
+                .filter(pin -> TrashEntry.covers(pin, entry.pin()))
+                .isPresent();
+    }
+
     @Override
     public boolean retains(Cid cid) {
         if (retention.isZero() && isRetentionKnown()) {
@@ -142,7 +154,8 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
         }
         // A removal moves from the journal to the entries, so the journal is read first.
         return (pins instanceof RemovedPins journal && journal.removedPin(cid).isPresent())
-                || TrashStore.contains(store, cid);
+                || TrashStore.contains(store, cid)
+                || TrashAnchor.rootOf(cid).filter(this::retains).isPresent();
     }
 
     @Override
@@ -259,10 +272,16 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
         List<TrashEntry> pinnedAgain = new ArrayList<>();
         for (Cid cid : cids) {
             TrashEntry entry = store.get(cid);
-            if (entry != null && pins.contains(cid)) {
+            if (entry != null
+                    && pins.get(cid).filter(live -> takesOver(live, entry)).isPresent()) {
                 pinnedAgain.add(entry);
             }
         }
         store.remove(pinnedAgain);
+    }
+
+    /** This peer's copy stays in the trash beside a pin on other peers, which may have a shorter retention or no trash. */
+    private boolean takesOver(Pin live, TrashEntry entry) {
+        return entry.yieldsTo(live) && (!live.isRemote(self) || entry.pin().isRemote(self));
     }
 }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pinion.common.Waits;
 import org.pinion.ipld.dag.DagPb;
@@ -30,6 +31,7 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.TrashAnchor;
 import org.pinion.toolkit.internal.UnpinnedBlocks;
 
 /** Asks this peer's IPFS node about the copies in the trash. Any thread; blocks. */
@@ -49,11 +51,23 @@ final class NodeCopies {
         unpinned = parts.of(UnpinnedBlocks.class);
     }
 
-    /** Whether the node has the pin, and so all of its blocks. */
+    /** Whether the node has the pin or its anchor, and so all of its blocks. */
     boolean isHeld(Pin pin) {
-        return pin.type() != PinType.META
-                && Waits.awaitOrCancel(node.get().pinStatus(pin), WAIT, "asking the IPFS node for " + pin.cid())
-                        .isPinned(pin.maxDepth());
+        return pin.type() != PinType.META && (isPinned(pin) || isAnchored(pin.cid()));
+    }
+
+    boolean isAnchored(Cid cid) {
+        return isPinned(TrashAnchor.of(cid));
+    }
+
+    /** Whether the node has a direct pin of a CID. */
+    boolean isDirect(Cid cid) {
+        return isPinned(Pin.of(cid, PinOptions.builder().mode(PinMode.DIRECT).build()));
+    }
+
+    private boolean isPinned(Pin pin) {
+        return Waits.awaitOrCancel(node.get().pinStatus(pin), WAIT, "asking the IPFS node for " + pin.cid())
+                .isPinned(pin.maxDepth());
     }
 
     /** Why the node would keep the content of some CIDs through a garbage collection. Kubo tells only of its pins. */
@@ -61,13 +75,16 @@ final class NodeCopies {
         UnpinnedBlocks embedded = unpinned.now();
         Map<Cid, String> keepers = new HashMap<>(embedded == null ? Map.of() : embedded.keepers(cids));
         for (Cid cid : cids) {
-            if (isHeld(Pin.of(cid, PinOptions.NONE))
-                    || isHeld(Pin.of(
-                            cid, PinOptions.builder().mode(PinMode.DIRECT).build()))) {
+            if (isHeld(Pin.of(cid, PinOptions.NONE)) || isDirect(cid)) {
                 keepers.put(cid, "its IPFS node still has the pin, and \"ipfs kept\" shows why");
             }
         }
         return keepers;
+    }
+
+    /** Has the next {@code ipfs gc} of an embedded node remove erased bytes from the datastore's files. */
+    void erased() {
+        Optional.ofNullable(unpinned.now()).ifPresent(UnpinnedBlocks::purgeAtNextCollection);
     }
 
     /** Pins a copy on the node. */

@@ -80,9 +80,11 @@ record PinRestore(RestoreRequest request, PinState state, PinText text, PinsetIm
     }
 
     private void write(List<Pin> pins) {
-        // A pin that somebody added meanwhile keeps its newer options.
+        // A pin that somebody added meanwhile keeps its newer options, unless it lacks the content.
         String lines = pins.stream()
-                .filter(pin -> !state.contains(pin.cid()))
+                .filter(pin -> state.get(pin.cid())
+                        .filter(live -> TrashEntry.covers(live, pin))
+                        .isEmpty())
                 .map(text::line)
                 .collect(Collectors.joining());
         if (request.dryRun() || lines.isEmpty()) {

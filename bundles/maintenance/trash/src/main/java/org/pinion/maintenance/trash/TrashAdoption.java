@@ -34,6 +34,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.UnpinnedCopies;
+import org.pinion.toolkit.internal.TrashAnchor;
 import org.pinion.toolkit.internal.TrashProtocol;
 
 /** Takes the entries of a leaving peer into this peer's trash, and fetches their copies. The sender asks until all have arrived. Any thread; blocks. */
@@ -73,11 +74,11 @@ final class TrashAdoption {
             throw new ClusterException(ErrorCode.NOT_SUPPORTED, "it keeps no trash");
         }
         Map<Cid, TrashEntry> entries = new LinkedHashMap<>();
-        List<Pin> wanted = new ArrayList<>();
+        Map<Cid, Pin> wanted = new LinkedHashMap<>();
         List<Cid> fetching = new ArrayList<>();
         for (TrashProtocol.Entry sent : request.entries()) {
             TrashEntry entry = trash.decode(sent, request.now());
-            if (trash.isPinned(entry.cid())) {
+            if (trash.isLive(entry)) {
                 // One of the two peers is behind, and a later request shows which.
                 fetching.add(entry.cid());
             } else {
@@ -85,7 +86,10 @@ final class TrashAdoption {
                 entries.put(
                         pin.cid(), new TrashEntry(pin, entry.unpinnedMillis(), entry.uptimeMillis(), entry.bytes()));
                 if (sent.held()) {
-                    wanted.add(pin);
+                    // The node's one pin of that CID may belong to a direct pin.
+                    boolean isTaken =
+                            !TrashEntry.isDirect(pin) && (trash.isPinned(pin.cid()) || copies.isDirect(pin.cid()));
+                    wanted.put(pin.cid(), isTaken ? heldBy(request.taker(), TrashAnchor.of(pin.cid())) : pin);
                 }
             }
         }
@@ -95,7 +99,7 @@ final class TrashAdoption {
         Waits.pause(
                 WAIT,
                 CompletableFuture.allOf(
-                        wanted.stream().map(pin -> fetch(pin, kept)).toArray(CompletableFuture<?>[]::new)));
+                        wanted.values().stream().map(pin -> fetch(pin, kept)).toArray(CompletableFuture<?>[]::new)));
         return outcome(wanted, fetching);
     }
 
@@ -142,16 +146,17 @@ final class TrashAdoption {
         return executors.nanoTime() - failure.nanos() > RETRY.toNanos();
     }
 
-    private TrashProtocol.Adopted outcome(List<Pin> wanted, List<Cid> fetching) {
+    private TrashProtocol.Adopted outcome(Map<Cid, Pin> wanted, List<Cid> fetching) {
         List<Cid> failed = new ArrayList<>();
         String error = "";
-        for (Pin pin : wanted) {
+        for (Map.Entry<Cid, Pin> copy : wanted.entrySet()) {
+            Pin pin = copy.getValue();
             String failure = errorOf(pin.cid());
             if (!failure.isEmpty()) {
-                failed.add(pin.cid());
+                failed.add(copy.getKey());
                 error = failure;
             } else if (!copies.isHeld(pin)) {
-                fetching.add(pin.cid());
+                fetching.add(copy.getKey());
             }
         }
         return new TrashProtocol.Adopted(fetching, failed, error);

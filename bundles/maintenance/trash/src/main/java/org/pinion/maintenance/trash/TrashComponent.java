@@ -26,6 +26,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.capacity.KeptBytesSource;
 import org.pinion.spi.capacity.ReclaimableContent;
+import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
@@ -55,11 +56,15 @@ public final class TrashComponent {
 
     /** Starts the trash with its section of service.json. The services that it uses need not be available yet. */
     @Activate
-    public TrashComponent(BundleContext context, Map<String, Object> section, @Reference Executors executors) {
+    public TrashComponent(
+            BundleContext context,
+            Map<String, Object> section,
+            @Reference Executors executors,
+            @Reference Secrets secrets) {
         parts = new Parts(context);
         NodeCopies copies = new NodeCopies(parts);
         PolicyGate policy = new PolicyGate("maintenance.trash", parts);
-        trash = new LocalTrash(executors, parts, policy, this::pinsetChanged);
+        trash = new LocalTrash(secrets.peerId(), executors, parts, policy, this::pinsetChanged);
         releases = new TrashReleaseJob(executors, parts, trash, copies);
         jobs = new TrashJobs(executors, parts, trash, releases);
         endpoints = new TrashEndpoints(executors, parts, copies);

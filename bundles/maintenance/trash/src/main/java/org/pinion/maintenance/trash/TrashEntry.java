@@ -16,6 +16,7 @@ package org.pinion.maintenance.trash;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;
 
 /**
@@ -37,5 +38,29 @@ record TrashEntry(Pin pin, long unpinnedMillis, long uptimeMillis, long bytes) {
         return pin.type() != PinType.SHARD
                 && pin.type() != PinType.CLUSTER_DAG
                 && !pin.options().metadata().containsKey(PinOwner.PART_KEY);
+    }
+
+    /** Whether a pin stands for its root block alone. */
+    static boolean isDirect(Pin pin) {
+        return pin.type() == PinType.DATA && pin.maxDepth() == 0;
+    }
+
+    /** Whether one pin of a CID has all the content of another. */
+    static boolean covers(Pin one, Pin other) {
+        return !isDirect(one) || isDirect(other);
+    }
+
+    /** Whether a later pin of the CID can take the place of this one. A user's cannot take the operator's, because the user may erase it. */
+    boolean yieldsTo(Pin later) {
+        return covers(later, pin)
+                && (!covers(pin, later)
+                        || OwnerMarks.of(later).operators() != null
+                        || OwnerMarks.of(pin).operators() == null);
+    }
+
+    /** The one entry that keeps all that this and a later one keep, for as long as either does. */
+    TrashEntry merge(TrashEntry later) {
+        TrashEntry kept = yieldsTo(later.pin) ? later : this;
+        return new TrashEntry(kept.pin, kept.unpinnedMillis, Math.max(uptimeMillis, later.uptimeMillis), kept.bytes);
     }
 }

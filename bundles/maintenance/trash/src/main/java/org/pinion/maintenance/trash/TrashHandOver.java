@@ -30,6 +30,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
+import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.PinGroups;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.query.PeerOutcome;
@@ -53,6 +54,7 @@ final class TrashHandOver {
     private final Queries queries;
     private final Part<Placement> placement;
     private final Part<PinGroups> groups;
+    private final Part<PeerNames> names;
 
     TrashHandOver(InstantSource clock, Parts parts, LocalTrash trash, NodeCopies copies) {
         this.clock = clock;
@@ -61,6 +63,7 @@ final class TrashHandOver {
         queries = new Queries(parts);
         placement = parts.of(Placement.class);
         groups = parts.of(PinGroups.class);
+        names = parts.of(PeerNames.class);
     }
 
     /** Handles one page at the leaving peer. */
@@ -98,8 +101,12 @@ final class TrashHandOver {
     /** Handles one page at a peer that stays, because the leaving one cannot be asked. */
     TrashProtocol.HandedOver check(TrashProtocol.HandOver request) {
         List<TrashEntry> page = page(request);
+        // Only its taker knows where the copy of a former member has gone.
+        Set<PeerId> members = Set.copyOf(names.get().members());
         List<TrashEntry> held = page.stream()
-                .filter(entry -> !isMeta(entry) && !entry.pin().isRemote(request.leaving()))
+                .filter(entry -> !isMeta(entry)
+                        && (!entry.pin().isRemote(request.leaving())
+                                || !members.containsAll(entry.pin().allocations())))
                 .toList();
         return result(
                 page,
@@ -112,7 +119,7 @@ final class TrashHandOver {
     private List<TrashEntry> page(TrashProtocol.HandOver request) {
         return trash.update()
                 .list(request.after())
-                .filter(entry -> !trash.isPinned(entry.cid()))
+                .filter(entry -> !trash.isLive(entry))
                 .take(PAGE);
     }
 

@@ -83,9 +83,7 @@ final class TrashQueries {
         boolean more = false;
         try (Cursor<TrashEntry> all = byIndex ? store.latest(filter) : store.candidates(filter, request.after())) {
             for (TrashEntry entry = all.next(); entry != null; entry = all.next()) {
-                if (!entry.isWhole()
-                        || !filter.matches(entry.pin(), entry.unpinnedMillis())
-                        || trash.isPinned(entry.cid())) {
+                if (!entry.isWhole() || !filter.matches(entry.pin(), entry.unpinnedMillis()) || trash.isLive(entry)) {
                     continue;
                 }
                 more = found.size() >= limit;
@@ -117,7 +115,7 @@ final class TrashQueries {
             }
             done++;
             TrashEntry entry = store.get(cid);
-            if (entry != null && !trash.isPinned(cid)) {
+            if (entry != null && !trash.isLive(entry)) {
                 TrashProtocol.Entry sent = trash.encode(entry, now, copies.isHeld(entry.pin()));
                 bytes += sent.pin().length;
                 entries.add(sent);
@@ -152,11 +150,14 @@ final class TrashQueries {
     }
 
     private TrashProtocol.Released empty(TrashProtocol.Release request) {
-        return Waits.awaitOrCancel(
+        TrashProtocol.Released released = Waits.awaitOrCancel(
                 request.all()
                         ? releases.empty()
                         : releases.empty(Objects.requireNonNullElse(request.cids(), List.of())),
                 TrashReleaseJob.MAX_WAIT,
                 "emptying the trash");
+        // Also without a copy: the content may have left the trash earlier, and still be in a file.
+        copies.erased();
+        return released;
     }
 }

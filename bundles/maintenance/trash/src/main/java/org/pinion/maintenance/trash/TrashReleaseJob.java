@@ -45,6 +45,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.UnpinnedCopies;
+import org.pinion.toolkit.internal.TrashAnchor;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashProtocol.Released;
 import org.pinion.toolkit.job.Job;
@@ -167,12 +168,16 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
             return Cursor.empty();
         }
         updated();
-        return trash.store().list(null).map(TrashEntry::cid).filter(cid -> !trash.isPinned(cid));
+        return trash.store()
+                .list(null)
+                .filter(entry -> !trash.isLive(entry))
+                .map(TrashEntry::cid)
+                .map(cid -> trash.isPinned(cid) ? TrashAnchor.of(cid).cid() : cid);
     }
 
     @Override
     public boolean isReclaimable(Cid root) {
-        return trash.store().get(root) != null && !trash.isPinned(root);
+        return trash.store().get(TrashAnchor.rootOf(root).orElse(root)) != null && !trash.isPinned(root);
     }
 
     private boolean isOffAndEmpty() {
@@ -193,7 +198,7 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
             boolean complete = updated();
             List<Pin> pins = removeOldest(entry -> {
                 boolean wanted = needed.get() > 0;
-                if (wanted && !trash.isPinned(entry.cid())) {
+                if (wanted && !trash.isLive(entry)) {
                     needed.addAndGet(-copies.bytesHeld(entry));
                 }
                 return wanted;

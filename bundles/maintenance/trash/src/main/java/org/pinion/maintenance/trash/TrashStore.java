@@ -284,7 +284,7 @@ final class TrashStore {
         }
     }
 
-    /** Durably stores the entries of a leaving peer, in place of those with the same CIDs. */
+    /** Durably stores the entries of a leaving peer, merged with those of the same CIDs. */
     synchronized void put(Collection<TrashEntry> entries) {
         WriteBatch batch = new WriteBatch(Purpose.RECORDS);
         long added = 0;
@@ -365,8 +365,9 @@ final class TrashStore {
         return removed;
     }
 
-    /** Stages an entry in place of the former one, and returns how that changes the volume. */
-    private Volume stage(WriteBatch batch, @Nullable TrashEntry former, TrashEntry entry) {
+    /** Stages an entry merged with the former one, and returns how that changes the volume. */
+    private Volume stage(WriteBatch batch, @Nullable TrashEntry former, TrashEntry later) {
+        TrashEntry entry = former == null ? later : former.merge(later);
         Volume change = Volume.NONE.plus(entry.bytes(), 1);
         if (former != null) {
             stageRemoval(batch, former);

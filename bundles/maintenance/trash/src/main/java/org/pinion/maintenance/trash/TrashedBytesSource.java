@@ -43,7 +43,7 @@ final class TrashedBytesSource implements KeptBytesSource {
         KeptTally tally = new KeptTally("pin", executors::nanoTime);
         AtomicLong newestUptimeMillis = new AtomicLong();
         tally.scan(store.list(null), entry -> {
-            if (!trash.isPinned(entry.cid()) && copies.isHeld(entry.pin())) {
+            if (trash.isPinned(entry.cid()) ? copies.isAnchored(entry.cid()) : copies.isHeld(entry.pin())) {
                 tally.addCopy(node.get(), entry.pin(), entry.bytes());
                 newestUptimeMillis.accumulateAndGet(entry.uptimeMillis(), Math::max);
             }

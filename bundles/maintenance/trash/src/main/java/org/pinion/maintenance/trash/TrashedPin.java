@@ -35,10 +35,10 @@ record TrashedPin(Pin pin, long unpinnedMillis, long expiresMillis, long bytes, 
         holders = List.copyOf(holders);
     }
 
-    /** Combines the entries of two peers. If one of them missed a change of the pin, the newer pin counts. */
+    /** Combines the entries of two peers. If one of them missed a change of the pin, the newer pin counts, unless it would give up a copy. */
     TrashedPin merge(TrashedPin other) {
         int order = created().compareTo(other.created());
-        TrashedPin newer = order >= 0 ? this : other;
+        TrashedPin newer = holdsMoreThan(other) || (order >= 0 && !other.holdsMoreThan(this)) ? this : other;
         long unpinned = order == 0 ? Math.min(unpinnedMillis, other.unpinnedMillis) : newer.unpinnedMillis;
         List<TrashedPin> held = Stream.of(this, other)
                 .filter(one -> !one.holders.isEmpty() && (one.pin.maxDepth() != 0 || newer.pin.maxDepth() == 0))
@@ -53,6 +53,10 @@ record TrashedPin(Pin pin, long unpinnedMillis, long expiresMillis, long bytes, 
                 expires,
                 Math.max(bytes, other.bytes),
                 held.stream().flatMap(one -> one.holders.stream()).toList());
+    }
+
+    private boolean holdsMoreThan(TrashedPin other) {
+        return !holders.isEmpty() && !TrashEntry.covers(other.pin, pin);
     }
 
     private Instant created() {

@@ -134,7 +134,7 @@ final class TrashPeer {
     }
 
     void startTrash(Duration retention) {
-        trash = new TrashComponent(world.services.context(), section(retention), world.executors);
+        trash = new TrashComponent(world.services.context(), section(retention), world.executors, world.secrets);
     }
 
     static Map<String, Object> section(Duration retention) {

@@ -57,7 +57,7 @@ class TrashReleaseJobTest {
             return batches.get(batches.size() - 1);
         })));
         Parts parts = new Parts(peer.world.services.context());
-        trash = new LocalTrash(time, parts, new PolicyGate("maintenance.trash", parts), () -> {});
+        trash = new LocalTrash(TrackerFakes.peer(0), time, parts, new PolicyGate("maintenance.trash", parts), () -> {});
         trash.retention(TrashPeer.RETENTION);
         job = new TrashReleaseJob(time, parts, trash, new NodeCopies(parts));
     }

@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Reference;
@@ -35,6 +36,7 @@ import org.pinion.pintracker.common.share.ShareLimiter;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
+import org.pinion.spi.PinMode;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.config.ClusterConfig;
@@ -66,6 +68,7 @@ import org.pinion.spi.pintracker.RetainedCopies;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.pintracker.UnpinnedCopies;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.TrashAnchor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -359,7 +362,16 @@ public abstract class AbstractTracker
     }
 
     @Override
-    public final CompletionStage<Integer> releasePins(List<Pin> removed) {
+    public final CompletionStage<Integer> releasePins(List<Pin> released) {
+        List<Pin> removed = released.stream()
+                .flatMap(pin -> Stream.of(
+                        pin,
+                        TrashAnchor.of(pin.cid())
+                                .withOptions(pin.options().toBuilder()
+                                        .mode(PinMode.RECURSIVE)
+                                        .build())
+                                .withAllocations(pin.allocations())))
+                .toList();
         CompletableFuture<?> recorded = engine.unrecorded().record(removed);
         // The copies that have rows are released even if the node cannot be asked about the others.
         return recorded.handle((all, failure) -> removed.stream().map(Pin::cid).toList())

@@ -16,7 +16,9 @@ package org.pinion.pintracker.common;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.pintracker.UnpinnedCopies;
+import org.pinion.toolkit.internal.TrashAnchor;
 
 /** Carries out {@link UnpinnedCopies#release}: queues the unpins and reports when they have ended. Owned by the tracker's lane. */
 final class CopyReleases {
@@ -40,7 +43,9 @@ final class CopyReleases {
     private static final class Release {
         final Deque<Cid> open = new ArrayDeque<>();
         final CompletableFuture<Integer> done;
-        int unpinned;
+
+        /** A root and its anchor are one copy. */
+        final Set<Cid> unpinned = new HashSet<>();
 
         @Nullable
         String error;
@@ -93,7 +98,7 @@ final class CopyReleases {
             release.error = e.getMessage();
         }
         if (release.error == null) {
-            release.done.complete(release.unpinned);
+            release.done.complete(release.unpinned.size());
         } else {
             release.done.completeExceptionally(new ClusterException(ErrorCode.INTERNAL, release.error));
         }
@@ -103,7 +108,7 @@ final class CopyReleases {
     private void count(Release release, Cid cid) {
         TrackRow row = rows.get(cid);
         if (row == null) {
-            release.unpinned++;
+            release.unpinned.add(TrashAnchor.rootOf(cid).orElse(cid));
         } else if (row.phase() == TrackRow.Phase.UNPIN_ERROR) {
             release.error = "cannot unpin " + cid + ": " + row.error();
         }

@@ -13,9 +13,12 @@
  */
 package org.pinion.pintracker.common;
 
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.pintracker.common.retention.UnpinGate;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
@@ -23,18 +26,23 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.toolkit.internal.TrashAnchor;
 
 /** Changes the pins of the IPFS node without harming those of its own user. Runs in the tracker's lane. */
 final class NodePinWriter {
 
     private final Lane lane;
+    private final InstantSource clock;
     private final TrackRows rows;
+    private final UnpinGate gate;
 
     /** Null unless this peer is a volunteer's follower. */
     private final @Nullable FollowerPins follower;
 
-    NodePinWriter(Lane lane, TrackRows rows, @Nullable FollowerPins follower) {
+    NodePinWriter(Lane lane, InstantSource clock, TrackRows rows, UnpinGate gate, @Nullable FollowerPins follower) {
         this.lane = lane;
+        this.clock = clock;
+        this.gate = gate;
         this.rows = rows;
         this.follower = follower;
     }
@@ -59,6 +67,35 @@ final class NodePinWriter {
                     made.remove(cid);
                     return CompletableFuture.completedFuture(null);
                 })));
+    }
+
+    /** As {@link #unpin}, for a pin that is allocated to other peers. */
+    CompletableFuture<Void> unpinRemote(IpfsConnector node, Cid cid) {
+        return sparingTrash(node, cid, () -> unpin(node, cid));
+    }
+
+    /** Makes a change that ends the recursive pin of a CID, after anchoring the copy if the trash still keeps it. */
+    private CompletableFuture<Void> sparingTrash(
+            IpfsConnector node, Cid cid, Supplier<CompletableFuture<Void>> change) {
+        Pin anchor = TrashAnchor.of(cid);
+        if (isVolunteers(cid) || !gate.keeps(anchor.cid())) {
+            return change.get();
+        }
+        OperationSteps steps = new OperationSteps(lane);
+        return steps.endingWith(node.pinStatus(Pin.of(cid, PinOptions.NONE))
+                .thenCompose(held -> held == IpfsPinStatus.RECURSIVE
+                        ? anchor(node, anchor, steps)
+                        : CompletableFuture.completedFuture(null))
+                .thenCompose(anchored -> steps.run(change)));
+    }
+
+    /** Only its row leads to the unpin of an anchor. It is written twice, because a crash or a release may come while the node is pinning. */
+    private CompletableFuture<Void> anchor(IpfsConnector node, Pin anchor, OperationSteps steps) {
+        return steps.run(() -> {
+                    rows.put(anchor.cid(), TrackRow.pinned(clock.millis()));
+                    return pin(node, anchor);
+                })
+                .thenRunAsync(() -> rows.put(anchor.cid(), TrackRow.pinned(clock.millis())), lane::executeAlways);
     }
 
     /** Pins a CID. Cancelling the result cancels the work. */
@@ -90,7 +127,7 @@ final class NodePinWriter {
         TrackRow row = rows.get(pin.cid());
         DirectPin direct = new DirectPin(lane, node, pin);
         return row != null && row.recursive() && !isVolunteers(pin.cid())
-                ? direct.replacingRecursive()
+                ? sparingTrash(node, pin.cid(), direct::replacingRecursive)
                 : direct.keepingRecursive();
     }
 }

@@ -53,6 +53,7 @@ import org.pinion.spi.pintracker.PinFailurePolicy;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.StatusListener;
 import org.pinion.spi.state.PinState;
+import org.pinion.toolkit.internal.TrashAnchor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -168,7 +169,7 @@ final class TrackerEngine {
                 this::release));
         gate = new UnpinGate(executors, lane, dependencies.parts, workLeft);
         nodePins = new NodePinWriter(
-                lane, rows, dependencies.follower ? new FollowerPins(dependencies.store, rows) : null);
+                lane, clock, rows, gate, dependencies.follower ? new FollowerPins(dependencies.store, rows) : null);
         releases = new CopyReleases(operations, rows, this::unpinIfDue);
         unrecorded = new UnrecordedCopies(lane, clock, dependencies);
         unpinning = new Unpinner(new Unpinner.Dependencies(
@@ -178,7 +179,7 @@ final class TrackerEngine {
                 rows,
                 dependencies.store,
                 retention,
-                gate,
+                this::keepsUnpinned,
                 nodePins,
                 failures,
                 this::failed,
@@ -231,7 +232,19 @@ final class TrackerEngine {
 
     /** Whether the copy of a CID that is not in the pin set stays pinned for now. */
     boolean keepsUnpinned(Cid cid) {
-        return gate.keeps(cid);
+        return gate.keeps(cid)
+                || TrashAnchor.rootOf(cid).filter(this::awaitsRecursivePin).isPresent();
+    }
+
+    /** A restore ends the entry in the trash before the node has pinned the content again. */
+    private boolean awaitsRecursivePin(Cid cid) {
+        PinState pins = state.now();
+        return pins == null
+                || pins.get(cid)
+                        .filter(pin -> pin.maxDepth() != 0
+                                && TrackRules.todo(new Tracked(cid, pin, rows.get(cid)), assignment)
+                                        == TrackRules.Todo.PIN)
+                        .isPresent();
     }
 
     /** The problems of failed pins, a stuck queue and an absent trash. */

@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -24,7 +25,6 @@ import org.pinion.pintracker.common.queue.OperationTable;
 import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.pintracker.common.reporting.FailureLog;
 import org.pinion.pintracker.common.retention.Retention;
-import org.pinion.pintracker.common.retention.UnpinGate;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
@@ -53,7 +53,7 @@ final class Unpinner {
      * @param rows the tracker's rows
      * @param store has the holds of pins that left the pin set
      * @param retention keeps copies that are allocated elsewhere
-     * @param gate keeps copies of pins that left the pin set
+     * @param keeps whether the copy of a CID that left the pin set stays
      * @param nodePins removes pins from the IPFS node
      * @param failures logs failed unpins
      * @param failed records a failure and schedules the retry
@@ -68,7 +68,7 @@ final class Unpinner {
             TrackRows rows,
             Part<Datastore> store,
             Retention retention,
-            UnpinGate gate,
+            Predicate<Cid> keeps,
             NodePinWriter nodePins,
             FailureLog failures,
             BiConsumer<Cid, TrackRow> failed,
@@ -113,14 +113,15 @@ final class Unpinner {
         return queue(cid, TrackerOperation.Kind.UNPIN, row);
     }
 
-    /** A pin that failed or never ended has no copy to keep, and an unpin that has begun is not undone. */
+    /** A pin that failed or never ended has no copy to keep but that of an earlier pin, and an unpin that has begun is not undone. */
     private boolean isKept(Cid cid) {
         TrackerOperation operation = operations.get(cid);
-        if ((operation != null && operation.kind() != TrackerOperation.Kind.PIN) || !dependencies.gate.keeps(cid)) {
+        if ((operation != null && operation.kind() != TrackerOperation.Kind.PIN) || !dependencies.keeps.test(cid)) {
             return false;
         }
         TrackRow row = rows.get(cid);
-        return row != null && !row.phase().isFailure();
+        return row != null
+                && (!row.phase().isFailure() || (row.phase() == TrackRow.Phase.PIN_ERROR && row.recursive()));
     }
 
     /** Handles a pin that is assigned to other peers. Returns whether an unpin was queued immediately. */
@@ -182,7 +183,9 @@ final class Unpinner {
             }
             dependencies.runner.run(
                     operation,
-                    () -> dependencies.nodePins.unpin(node, operation.cid()),
+                    () -> operation.kind() == TrackerOperation.Kind.REMOTE
+                            ? dependencies.nodePins.unpinRemote(node, operation.cid())
+                            : dependencies.nodePins.unpin(node, operation.cid()),
                     failure -> ended(operation, failure));
         }
     }

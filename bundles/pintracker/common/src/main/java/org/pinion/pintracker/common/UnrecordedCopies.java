@@ -49,7 +49,11 @@ final class UnrecordedCopies {
                                 held -> {
                                     if (held.isPinned(pin.maxDepth()) && lacksRow(pin)) {
                                         // An unpin may have ended meanwhile, so the row must not vouch for the copy.
-                                        tracker.rows().put(pin.cid(), TrackRow.lost(clock.millis()));
+                                        tracker.rows()
+                                                .put(
+                                                        pin.cid(),
+                                                        TrackRow.lost(clock.millis())
+                                                                .withRecursive(pin.maxDepth() != 0));
                                     }
                                 },
                                 lane);
