@@ -64,11 +64,12 @@ final class StoreMarker {
         String location = read(file);
         Path previous = location.isEmpty() ? store : root.resolve(location);
         boolean hasPrevious = hasData(previous);
-        if (hasPrevious && !previous.endsWith(section.factory())) {
+        boolean sameEngine = previous.endsWith(section.factory());
+        if (hasPrevious && !sameEngine) {
             changeEngine(previous, err);
             return;
         }
-        if ((hasData(store) && !isBeingFilled()) || flags.containsKey(NewStoreFlag.PROPERTY)) {
+        if ((sameEngine && hasData(store) && !isBeingFilled()) || flags.containsKey(NewStoreFlag.PROPERTY)) {
             return;
         }
 
@@ -80,7 +81,7 @@ final class StoreMarker {
                 + ", which is now missing or empty"
                 + (previous.equals(store)
                         ? ""
-                        : hasData(store) ? ", and its copy is incomplete" : ", and so is " + store)
+                        : hasData(store) ? ", and " + store + " is older or incomplete" : ", and so is " + store)
                 + ". Nothing was changed. If its disk is not mounted, mount it. If the data is lost for good,"
                 + " start the peer once with --new-store or " + NewStoreFlag.VARIABLE + "=true");
     }

@@ -76,6 +76,9 @@ class DatastoreChangeTest {
 
         change("\"mvstore\"", "\"rocksdb\"");
         assertThat(run(1, "state", "export")).contains("has an older store");
+        Files.move(peer.resolve("pinion/data/mvstore"), folder.resolve("unmounted"));
+        assertThat(run(1, "state", "export")).contains("missing or empty", "is older or incomplete");
+        Files.move(folder.resolve("unmounted"), peer.resolve("pinion/data/mvstore"));
         Files.move(peer.resolve("pinion/data/rocksdb"), folder.resolve("older"));
         assertHasAll("rocksdb");
     }
