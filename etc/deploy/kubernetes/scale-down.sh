@@ -57,7 +57,9 @@ for ((last = replicas - 1; last >= wanted && last > 0; last--)); do
         echo "ipfs-cluster-$last stays: $left pins are still allocated to it; run this again when they have moved" >&2
         exit 1
     fi
-    kube scale statefulset ipfs-cluster --replicas="$last"
+    # base/scale-guard.yaml accepts fewer replicas only with a new value of this annotation.
+    kube patch statefulset ipfs-cluster --patch \
+        "{\"metadata\": {\"annotations\": {\"pinion/drained\": \"$last at $(date +%s)\"}}, \"spec\": {\"replicas\": $last}}"
     kube wait --for=delete "pod/ipfs-cluster-$last" --timeout=5m
     if $delete_volumes; then
         kube delete persistentvolumeclaim "data-ipfs-cluster-$last"

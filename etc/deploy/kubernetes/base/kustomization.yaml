@@ -17,6 +17,7 @@ resources:
   - services.yaml
   - peers.yaml
   - limits.yaml
+  - scale-guard.yaml
 secretGenerator:
   - name: ipfs-cluster
     envs:

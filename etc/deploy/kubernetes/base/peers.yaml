@@ -18,6 +18,10 @@ spec:
   serviceName: ipfs-cluster-peers
   replicas: 3
   podManagementPolicy: Parallel
+  # A volume may have the only copy of a pin.
+  persistentVolumeClaimRetentionPolicy:
+    whenScaled: Retain
+    whenDeleted: Retain
   template:
     spec:
       terminationGracePeriodSeconds: 60

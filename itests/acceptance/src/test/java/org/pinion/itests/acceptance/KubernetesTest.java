@@ -55,9 +55,9 @@ class KubernetesTest {
                 exec 'PROGRAMS'/"$program" "$@"
                 ;;
             "get statefulset") cat replicas ;;
-            "scale statefulset")
-                echo "${4#*=}" >replicas
-                kill "$(<"ipfs-cluster-${4#*=}/process")"
+            "patch statefulset")
+                echo "${5##*:}" | tr -d ' }' >replicas
+                kill "$(<"ipfs-cluster-$(<replicas)/process")"
                 ;;
             wait*) ;;
             *) exit 1 ;;
@@ -136,6 +136,20 @@ class KubernetesTest {
                     until_true has_its_pods $name kubo
                 done
                 kubectl get pods --all-namespaces --no-headers
+
+                # Only the script takes some peers away, and a stop of all keeps every volume.
+                exec >&2
+                refused() { ! kubectl --namespace=large "$@" 2>refusal && grep scale-down.sh refusal; }
+                until_true refused scale statefulset ipfs-cluster --replicas=4 --dry-run=server
+                refused patch statefulset ipfs-cluster --patch='{"spec": {"replicas": 4}}' || exit
+                kubectl() { [ "$2" = exec ] || command kubectl "$@"; }
+                (export -f kubectl && "$FILES/scale-down.sh" 3 --namespace=large)
+                refused scale statefulset ipfs-cluster --replicas=2 || exit
+                refused patch statefulset ipfs-cluster --patch='{"spec": {"replicas": 2}}' || exit
+                kubectl scale statefulset ipfs-cluster --namespace=large --replicas=4
+                kubectl scale statefulset ipfs-cluster --namespace=large --replicas=0
+                kubectl wait --namespace=large --for=delete pod/ipfs-cluster-0
+                test "$(kubectl get persistentvolumeclaims --namespace=large --no-headers | grep -c data-ipfs-cluster)" = 5
                 """).expectSuccess();
         Map<String, Long> made = pods.lines()
                 .filter(line -> line.contains(" Pending "))

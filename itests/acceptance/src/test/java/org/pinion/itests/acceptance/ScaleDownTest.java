@@ -37,7 +37,7 @@ class ScaleDownTest {
                 case $1 in
                     get) echo 4 ;;
                     exec) command "$4" --config "${folders[${2##*-}]}" "${@:5}" ;;
-                    scale) kill "${pids[${4##*=}]}" 2>/dev/null || true ;;
+                    patch) kill "${pids[$(tr -dc 0-9 <<<"${5##*:}")]}" 2>/dev/null || true ;;
                     wait) while kill -0 "${pids[${3##*-}]}" 2>/dev/null; do sleep 0.2; done ;;
                 esac
             }
