@@ -101,4 +101,14 @@ read -ra init_env <<<"${IPFS_CLUSTER_INIT_ENV:-}"
         env "${init_env[@]}" ipfs-cluster-service init --consensus "${IPFS_CLUSTER_CONSENSUS:-crdt}" --ipfs "${IPFS_CLUSTER_IPFS:-kubo}"
     fi
 } >&2
+
+# The volume may be from a start that had no secret.
+if [[ -z ${CLUSTER_SECRET:-} && " $* " == *" daemon "* && " ${init_env[*]} " != *" CLUSTER_SECRET= "* ]]; then
+    secret=$(ipfs-cluster-service config show --effective cluster.secret)
+    if [[ $secret == *'cluster.secret = ""'* ]]; then
+        echo "The peer in $folder has no secret, so anybody could join. Stop all peers, set CLUSTER_SECRET on all of them to one output" \
+            "of \"openssl rand -hex 32\", and start them again. To go on without a secret, set IPFS_CLUSTER_INIT_ENV=CLUSTER_SECRET=." >&2
+        exit 1
+    fi
+fi
 exec ipfs-cluster-service "$@"

@@ -36,6 +36,14 @@
     - not __ipfs_cluster_files.service.cluster.follower_mode | default(false)
     - __ipfs_cluster_files.service.consensus[ipfs_cluster_consensus].admit_by_secret | default(false)
 
+- name: Record which peers need a restart
+  ansible.builtin.meta: flush_handlers
+  tags:
+    - config
+
+- name: Stop the peers that cannot run beside this version
+  ansible.builtin.import_tasks: stop_old.yml
+
 # Together: peers that need each other to begin get ready only then.
 - name: Start the peer
   ansible.builtin.systemd:
@@ -49,9 +57,6 @@
   tags:
     - config
   block:
-    - name: Record which peers need a restart
-      ansible.builtin.meta: flush_handlers
-
     - name: Look whether a restart is due
       ansible.builtin.stat:
         path: /run/ipfs-cluster.restart

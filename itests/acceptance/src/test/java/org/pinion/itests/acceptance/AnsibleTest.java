@@ -79,7 +79,7 @@ class AnsibleTest {
 
     /** With the inventory that the page gives, as it is but for the address of the packages. */
     @Test
-    void threeServersBecomeAClusterAndAreUpgradedOneAfterTheOther() throws IOException {
+    void threeServersBecomeAClusterAndAreUpgradedAndRestartOneAfterTheOther() throws IOException {
         String upgraded = debian().run(
                         List.of("one.example.org", "two.example.org", "three.example.org"),
                         playbooksAndArchives(),
@@ -116,8 +116,7 @@ class AnsibleTest {
                 together
                 for server in one two three; do
                     to $server.example.org "CLUSTER_TOKEN=$token ipfs-cluster-ctl version" | grep -F "pinion.$new" >&2
-                    to $server.example.org 'systemctl show --property ExecMainStartTimestampMonotonic,ActiveEnterTimestampMonotonic --value ipfs-cluster' | paste -sd' '
-                done | sort -n
+                done
                 ctl status "$cid"
                 # A peer that does not come back stops the rollout, and the next run finishes it.
                 process() { to two.example.org 'systemctl show --property MainPID ipfs-cluster'; }
@@ -129,6 +128,9 @@ class AnsibleTest {
                 play site.yml --extra-vars "ipfs_cluster_version=$new ipfs_cluster_fd_max=50000"
                 test "$before" != "$(process)"
                 together
+                for server in one two three; do
+                    to $server.example.org 'systemctl show --property ExecMainStartTimestampMonotonic,ActiveEnterTimestampMonotonic --value ipfs-cluster' | paste -sd' '
+                done | sort -n
 
                 later=$(echo later | ctl add -Q --wait --local --rmin 1 --rmax 1 -)
                 ctl pin add --wait --wait-timeout 1m --rmin -1 --rmax -1 "$later" >&2

@@ -125,6 +125,30 @@ class DeployTest {
         assertThat(folder).isEmptyDirectory();
     }
 
+    /** Runs the entry point on the test's folder, with a daemon that only says that it has started. */
+    private Program.Result startContainer(String variables) {
+        return script("""
+                id() { echo 1000; }
+                exec() { [ "$1" = ipfs-cluster-service ] || builtin exec "$@"; echo started; }
+                export -f id exec
+                PATH='%s/bin':$PATH IPFS_CLUSTER_PATH='%s' %s bash docker/entrypoint.sh daemon
+                """.formatted(Program.distribution(), folder, variables));
+    }
+
+    @Test
+    void theImageStartsAPeerThatHasNoSecretOnlyIfThatIsAskedForByName() {
+        String open = "IPFS_CLUSTER_INIT_ENV='CLUSTER_PEERNAME=open CLUSTER_SECRET='";
+        assertThat(startContainer(open).expectSuccess()).contains("started");
+
+        for (String variables : List.of("CLUSTER_SECRET=", "")) {
+            Program.Result refused = startContainer(variables);
+            assertThat(refused.exitCode()).isEqualTo(1);
+            assertThat(refused.err()).contains("has no secret", "openssl rand");
+        }
+        assertThat(startContainer("CLUSTER_SECRET=" + TestCluster.SECRET).expectSuccess())
+                .contains("started");
+    }
+
     @ParameterizedTest
     @CsvSource({"founder, generated, true", "invited, generated, false", "invited, edited, true"})
     void theFirstStartOfAnInvitedPeerDropsTheTokenOfThePackage(String peer, String token, boolean stays)
@@ -152,8 +176,7 @@ class DeployTest {
                     Files.createDirectories(folder.resolve("a/.ipfs-cluster")).resolve("service.json"),
                     "{\"cluster\": {\"secret\": \"" + existing + "\"}}");
         }
-        Files.writeString(folder.resolve("hosts"), "[ipfs_cluster]\na\nb\n");
-        Files.writeString(folder.resolve("play.yml"), """
+        return play("""
                 - hosts: ipfs_cluster
                   gather_facts: false
                   vars: {ansible_python_interpreter: "{{ ansible_playbook_python }}"}
@@ -164,6 +187,11 @@ class DeployTest {
                     - import_role: {name: ipfs_cluster, tasks_from: secret}
                     - debug: {msg: "secret={{ __ipfs_cluster_secret }}"}
                 """);
+    }
+
+    private Program.Result play(String playbook) throws IOException {
+        Files.writeString(folder.resolve("hosts"), "[ipfs_cluster]\na\nb\n");
+        Files.writeString(folder.resolve("play.yml"), playbook);
         return script(
                 "ANSIBLE_ROLES_PATH=$PWD/ansible/roles PYTHONDONTWRITEBYTECODE=1 ansible-playbook -c local -i '%s/hosts' '%<s/play.yml' </dev/null 2>&1 | cat; exit $PIPESTATUS"
                         .formatted(folder));
@@ -179,6 +207,51 @@ class DeployTest {
         assertThat(chooseSecrets("").out())
                 .contains("This peer has no secret", "no common secret")
                 .doesNotContain("secret=");
+    }
+
+    /** Runs the role's tasks that stop old peers, and returns their output. A shell stands for each peer, and a script for systemctl. */
+    private String upgrade(String runningOnA, String runningOnB, boolean failsOnB) throws IOException {
+        Path systemctl = Files.writeString(folder.resolve("systemctl"), """
+                #!/bin/sh
+                case $1 in
+                    show) printf 'LoadState=loaded\\nActiveState=active\\n' ;;
+                    stop) echo stopped >>"${0%/*}/log" ;;
+                esac
+                """);
+        assertThat(systemctl.toFile().setExecutable(true)).isTrue();
+        Path log = Files.writeString(folder.resolve("log"), "");
+        Process a = peerOf(runningOnA);
+        Process b = peerOf(runningOnB);
+        try {
+            return play("""
+                    - hosts: ipfs_cluster
+                      gather_facts: false
+                      vars: {ansible_python_interpreter: "{{ ansible_playbook_python }}"}
+                      environment: {PATH: "{{ playbook_dir }}:/usr/bin:/bin"}
+                      tasks:
+                        - set_fact: {__ipfs_cluster_state: {status: {MainPID: "{{ %d if inventory_hostname == 'a' else %d }}"}}}
+                        - {fail: {}, when: "inventory_hostname == 'b' and %s"}
+                        - import_role: {name: ipfs_cluster, tasks_from: stop_old}
+                    """.formatted(a.pid(), b.pid(), failsOnB)).out() + Files.readString(log);
+        } finally {
+            a.destroy();
+            b.destroy();
+        }
+    }
+
+    private static Process peerOf(String version) throws IOException {
+        return new ProcessBuilder("sh", "-c", "read line", "-Dpinion.home=/opt/ipfs-cluster/pinion-" + version).start();
+    }
+
+    @Test
+    void theRoleStopsAllPeersOfAReleaseBeforeTheSafeDefaultsOrNone() throws IOException {
+        assumeTrue(script("type ansible-playbook").exitCode() == 0, "needs ansible-playbook");
+
+        assertThat(upgrade("0.4.0", "0.3.0", false))
+                .endsWith("\nstopped\nstopped\n")
+                .doesNotContain("failed=1");
+        assertThat(upgrade("0.5.0", "0.10.0", false)).doesNotContain("\nstopped", "failed=1");
+        assertThat(upgrade("0.4.0", "0.4.0", true)).contains("--limit").doesNotContain("\nstopped");
     }
 
     @Test
