@@ -45,8 +45,8 @@ done
 for ((last = replicas - 1; last >= wanted && last > 0; last--)); do
     peer=${ids[last]}
     # The command returns when other peers have pinned everything. Under crdt, earlier releases then fail with these words;
-    # any other failure means that the peer is still needed.
-    if ! said=$(at 0 peers-rm "$peer" 2>&1) && [[ $said != *"cannot remove peers"* ]]; then
+    # any other failure means that the peer is still needed. The cluster secret stays, because later pods get it from the Secret.
+    if ! said=$(at 0 peers-rm --keep-secrets "$peer" 2>&1) && [[ $said != *"cannot remove peers"* ]]; then
         echo "$said" >&2
         echo "ipfs-cluster-$last stays and keeps draining; ipfs-cluster-ctl peers resume $peer ends that" >&2
         exit 1

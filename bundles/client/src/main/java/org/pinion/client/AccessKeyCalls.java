@@ -75,6 +75,11 @@ public final class AccessKeyCalls {
         return calls.request("GET", "/access-keys").list(AccessKeyInfo.class);
     }
 
+    /** Gives a new secret to a key whose secret the removal of a peer has voided. */
+    public NewAccessKey renew(String id) {
+        return calls.request("POST", "/access-keys/{id}/renew", id).one(NewAccessKey.class);
+    }
+
     /** Revokes a key on all peers, and ends its running requests. */
     public CommandResult revoke(String id) {
         return calls.request("DELETE", "/access-keys/{id}", id).one(CommandResult.class);

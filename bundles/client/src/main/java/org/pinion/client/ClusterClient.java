@@ -171,9 +171,15 @@ public final class ClusterClient extends ClusterTopics
 
     /** As {@link #removePeer(PeerId, boolean)}. A Pinion peer also takes a member's name; an unknown one gets status 400. */
     public Cursor<PeerRemoval.Progress> removePeer(String idOrName, boolean force) {
+        return removePeer(idOrName, force, false);
+    }
+
+    /** The same with the choice of {@link PeerRemoval#start(PeerId, boolean, boolean)}. */
+    public Cursor<PeerRemoval.Progress> removePeer(String idOrName, boolean force, boolean keepSecrets) {
         return http.stream(
                 "DELETE",
-                "/peers/" + encode(idOrName).replace("+", "%20") + "?progress=true&force=" + force,
+                "/peers/" + encode(idOrName).replace("+", "%20") + "?progress=true&force=" + force
+                        + (keepSecrets ? "&keep-secrets=true" : ""),
                 PeerRecords::removal);
     }
 

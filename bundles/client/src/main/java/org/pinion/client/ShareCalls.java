@@ -45,6 +45,11 @@ public final class ShareCalls {
         return calls.request("GET", "/shares").list(ShareLink.class);
     }
 
+    /** Gives a new URL to a link whose URL the removal of a peer has voided. */
+    public NewShareLink renew(String id) {
+        return calls.request("POST", "/shares/{id}/renew", id).one(NewShareLink.class);
+    }
+
     /** Revokes a link for good. */
     public CommandResult revoke(String id) {
         return calls.request("DELETE", "/shares/{id}", id).one(CommandResult.class);

@@ -29,13 +29,18 @@ public final class WebhookCalls {
     }
 
     /**
-     * Adds a receiver for some types of events, or for all if none is given. Only this result contains the signing
+     * Adds a receiver for some types of events, or for all if none is given. The result contains the signing
      * secret, so do not log it.
      */
     public NewWebhook create(String name, URI url, String... events) {
         DocumentRequest request =
                 calls.request("POST", "/webhooks/{name}", name).with("url", url);
         return (events.length == 0 ? request : request.with("event", List.of(events))).one(NewWebhook.class);
+    }
+
+    /** A webhook with its signing secret, which the removal of a peer can replace. */
+    public NewWebhook secret(String name) {
+        return calls.request("POST", "/webhooks/{name}/secret", name).one(NewWebhook.class);
     }
 
     /** The webhooks with their queues. */

@@ -33,7 +33,7 @@ public final class RemovedPeerFiles {
             "{service.json.old.*,.service.json.new,service.json.part,swarm.key,operator.token*,peerstore,peerstore.*,raft-member}";
 
     private static final String IN_OWN =
-            "{name-secrets*,remote-access.*,policy.json*,.policy.json.new,invitations*,join,"
+            "{name-secrets*,*cluster-secret.json*,remote-access.*,policy.json*,.policy.json.new,invitations*,join,"
                     + "trusted-peers*,consensus-*.json,cluster.deny*,authentication-in-use*,s3-setup,shell.history,acme,plugins}";
 
     private RemovedPeerFiles() {}

@@ -135,6 +135,11 @@ public final class PeerConfiguration {
             endProcess();
             return;
         }
+        try {
+            loaded.rotatedSecrets().deleteIfSuperseded();
+        } catch (IOException e) {
+            events.error("deleting the cluster secret that the configuration has superseded", e);
+        }
         ClusterSecrets clusterSecrets = ServiceFileSecrets.of(loaded);
         if (clusterSecrets.current().isEmpty()) {
             events.openNetwork();

@@ -68,6 +68,9 @@ final class SealingJob implements SealedValues {
     /** The IDs of the copies that had no row at the last step. A copy arrives before its row. */
     private Set<String> unusedCopies = Set.of();
 
+    /** The rows that had a void secret at the last step. The removal that has voided it renews them itself, and must not be raced. */
+    private List<WebhookRow> toRenew = List.of();
+
     /** The other members that send webhooks: those that answered, those of release 986b243, and those that did not answer. */
     private record Survey(Map<PeerId, KnownRows> rows, List<PeerId> earlier, List<PeerId> unknown) {
         List<PeerId> takingCopies(boolean taking) {
@@ -103,11 +106,15 @@ final class SealingJob implements SealedValues {
         job.wakeAfter(INTERVAL);
     }
 
+    WebhookSecretReplacement replacement() {
+        return new WebhookSecretReplacement(services, this::add);
+    }
+
     List<Problem> problems() {
         return problems;
     }
 
-    /** Writes the row of a new target, and returns why it is not sealed; empty if it is. Blocks. */
+    /** Writes the row of a new or renewed target, and returns why it is not sealed; empty if it is. Blocks. */
     Optional<String> add(WebhookTarget target) {
         Survey survey = survey();
         Optional<String> obstacle = obstacle(survey);
@@ -142,7 +149,10 @@ final class SealingJob implements SealedValues {
                     .askAll(
                             peers,
                             WebhookProtocol.COPY,
-                            new WebhookProtocol.Copy(target.id(), target.url().toString(), target.secret()));
+                            new WebhookProtocol.Copy(
+                                    WebhookRow.copyId(target.id(), target.epoch()),
+                                    target.url().toString(),
+                                    target.secret()));
         }
     }
 
@@ -159,7 +169,7 @@ final class SealingJob implements SealedValues {
 
     private void dropUnusedCopies(List<WebhookRow> rows) {
         Set<String> unused = new HashSet<>(services.copies().ids(MAX_COPIES));
-        rows.forEach(row -> unused.remove(row.id()));
+        rows.forEach(row -> unused.remove(row.copyId()));
         unused.stream().filter(unusedCopies::contains).forEach(services.copies()::delete);
         unusedCopies = unused;
     }
@@ -207,8 +217,23 @@ final class SealingJob implements SealedValues {
                 }
             }
             handOverMissing(sealed, survey);
+            renewLeftovers();
         }
         return Next.after(INTERVAL);
+    }
+
+    /** A restore can bring a void secret back, and a removal may have run at a peer without this bundle. */
+    private void renewLeftovers() {
+        List<WebhookRow> found = sending.getAsBoolean() ? replacement().voidRows() : List.of();
+        for (WebhookRow row : found) {
+            if (toRenew.contains(row) && replacement().renew(row)) {
+                LOG.warn(
+                        "the {} has a new secret, because a removed peer knew the former one; give its receiver the output of \"webhooks secret {}\"",
+                        row,
+                        row.name());
+            }
+        }
+        toRenew = found;
     }
 
     private void handOverMissing(List<WebhookRow> sealed, Survey survey) {

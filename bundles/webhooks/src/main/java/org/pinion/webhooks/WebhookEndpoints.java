@@ -68,7 +68,7 @@ final class WebhookEndpoints {
                 Endpoint.post(
                                 "WebhookAdd",
                                 "/webhooks/{name}",
-                                "Adds a receiver of events, and prints its signing secret once")
+                                "Adds a receiver of events, and prints its signing secret")
                         .tag(TAG)
                         .sensitive()
                         .parameters(
@@ -150,6 +150,18 @@ final class WebhookEndpoints {
                                 .example("{} ci", "resumes the deliveries to ci")
                                 .shownAs("{message}"))
                         .jsonOf((self, call) -> self.enable(call.text("name"))),
+                Endpoint.post(
+                                "WebhookSecret",
+                                "/webhooks/{name}/secret",
+                                "Prints the signing secret of a webhook, which the removal of a peer can replace")
+                        .tag(TAG)
+                        .sensitive()
+                        .parameters(NAME)
+                        .response(Documents.json(NewWebhook.class))
+                        .command(EndpointCommand.of("webhooks secret", "name")
+                                .example("{} ci", "prints the secret for the receiver")
+                                .shownAs("{secret}"))
+                        .jsonOf((self, call) -> self.secret(call.text("name"))),
                 deliveriesEndpoint());
     }
 
@@ -186,7 +198,13 @@ final class WebhookEndpoints {
     }
 
     synchronized NewWebhook add(String name, String url, List<String> events, Creator creator) {
-        WebhookTarget target = WebhookTarget.create(name, url, events, services.nowMillis(), creator);
+        WebhookTarget target = WebhookTarget.create(
+                name,
+                url,
+                events,
+                services.nowMillis(),
+                creator,
+                services.epochs().current());
         if (services.targets().contains(name)) {
             throw new HttpStatusException(409, "the " + target + " exists; choose another name, or remove it first");
         }
@@ -202,15 +220,27 @@ final class WebhookEndpoints {
                         "To restore the webhook from a backup, keep the output of \"ipfs-cluster-ctl secrets recovery\". ");
         // The record's listeners may be notified after this response, and the caller's next pin must not be missed.
         webhooks.targetsChanged();
+        return withSecret(target, storage + (creator.isOperator() ? "" : creator.hint("This webhook") + " "));
+    }
+
+    NewWebhook secret(String name) {
+        WebhookRow row = find(name);
+        if (services.epochs().isVoid(row.epoch())) {
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "the secret of the " + row + " is being replaced; try again in a minute");
+        }
+        return withSecret(open(row), "");
+    }
+
+    private static NewWebhook withSecret(WebhookTarget target, String notes) {
+        String name = target.name();
         return new NewWebhook(
                 name,
                 target.url().toString(),
                 target.events(),
                 Instant.ofEpochMilli(target.createdMillis()),
                 target.secret(),
-                storage + (creator.isOperator() ? "" : creator.hint("This webhook") + " ")
-                        + "Give the signing secret to the receiver; it is not shown again. Then run: ipfs-cluster-ctl webhooks test "
-                        + name);
+                notes + "Give the signing secret to the receiver. Then run: ipfs-cluster-ctl webhooks test " + name);
     }
 
     CommandResult remove(String name) {
@@ -232,13 +262,15 @@ final class WebhookEndpoints {
         return new CommandResult("the " + target + " is enabled, and gets the events that have waited");
     }
 
-    CommandResult test(String name) {
-        WebhookRow row = find(name);
+    private WebhookTarget open(WebhookRow row) {
         if (services.hasEnded(row)) {
             throw new HttpStatusException(409, row.explainEnded());
         }
-        WebhookTarget target =
-                services.open(row).orElseThrow(() -> new ClusterException(ErrorCode.UNAVAILABLE, row.explainLocked()));
+        return services.open(row).orElseThrow(() -> new ClusterException(ErrorCode.UNAVAILABLE, row.explainLocked()));
+    }
+
+    CommandResult test(String name) {
+        WebhookTarget target = open(find(name));
         WebhookClient.Outcome outcome =
                 Waits.await(services.inLane(() -> webhooks.test(target)).thenCompose(sent -> sent), WAIT, "the test");
         if (!outcome.accepted()) {

@@ -26,13 +26,20 @@ import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 
 /**
- * The record of a {@link WebhookTarget}: ID, time, events, URL, secret and creator on a line each, the last unless that is the operator.
- * Later releases may add lines. A sealed row has
+ * The record of a {@link WebhookTarget}: ID, time, events, URL, secret, creator and epoch on a line each. The last two are left out
+ * for the operator and the first epoch. Later releases may add lines. A sealed row has
  * {@code sealed} in place of the URL, and both sealed lines in base64 in place of the secret. Release 986b243 skips such a row, and keeps
  * its queue.
  */
 record WebhookRow(
-        String name, String id, long createdMillis, List<String> events, String url, String secret, Creator creator) {
+        String name,
+        String id,
+        long createdMillis,
+        List<String> events,
+        String url,
+        String secret,
+        Creator creator,
+        int epoch) {
     static final Table<WebhookRow> TABLE = Table.of("webhooks", RowCodec.text(WebhookRow::encode, WebhookRow::decode))
             .holdingSealedValues()
             .skipUnreadable();
@@ -47,7 +54,8 @@ record WebhookRow(
                 target.events(),
                 target.url().toString(),
                 target.secret(),
-                target.creator());
+                target.creator(),
+                target.epoch());
     }
 
     static WebhookRow sealed(WebhookTarget target, Sealer sealer) {
@@ -60,7 +68,8 @@ record WebhookRow(
                 target.events(),
                 SEALED,
                 Base64.getEncoder().encodeToString(sealed),
-                target.creator());
+                target.creator(),
+                target.epoch());
     }
 
     /** The two lines that are sealed. */
@@ -70,6 +79,15 @@ record WebhookRow(
 
     static String urlAndSecret(URI url, String secret) {
         return url + "\n" + secret;
+    }
+
+    /** The ID of a copy of the sealed lines. A copy from before a renewal has another one, and so is not used. */
+    String copyId() {
+        return copyId(id, epoch);
+    }
+
+    static String copyId(String id, int epoch) {
+        return epoch == 0 ? id : id + "-" + epoch;
     }
 
     private static String context(String name, String id) {
@@ -99,7 +117,7 @@ record WebhookRow(
 
     private WebhookTarget target(String plainUrl, String plainSecret) {
         return new WebhookTarget(
-                name, id, WebhookTarget.parseUrl(plainUrl), events, createdMillis, plainSecret, creator);
+                name, id, WebhookTarget.parseUrl(plainUrl), events, createdMillis, plainSecret, creator, epoch);
     }
 
     /** What to do if {@link #open} is empty. */
@@ -116,7 +134,7 @@ record WebhookRow(
 
     private String encode() {
         return String.join("\n", id, Long.toString(createdMillis), String.join(",", events), url, secret)
-                + (creator.isOperator() ? "" : "\n" + creator.encode());
+                + (creator.isOperator() && epoch == 0 ? "" : "\n" + creator.encode() + "\n" + epoch);
     }
 
     private static WebhookRow decode(String name, String text) {
@@ -131,7 +149,8 @@ record WebhookRow(
                 List.of(lines[2].split(",", -1)),
                 lines[3],
                 lines[4],
-                lines.length > 5 ? Creator.decode(lines[5]) : Creator.OPERATOR);
+                lines.length > 5 ? Creator.decode(lines[5]) : Creator.OPERATOR,
+                lines.length > 6 ? Integer.parseInt(lines[6]) : 0);
         row.open(null); // throws for a malformed row
         return row;
     }

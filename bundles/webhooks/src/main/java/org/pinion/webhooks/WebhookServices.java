@@ -31,6 +31,7 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.credential.Creators;
+import org.pinion.toolkit.credential.SecretEpochs;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobBuilder;
 import org.pinion.toolkit.job.JobScope;
@@ -52,6 +53,7 @@ record WebhookServices(
         WebhookClient client,
         Queries queries,
         Creators creators,
+        SecretEpochs epochs,
         TableRows<WebhookRow> targets,
         TableRows<DisabledTarget> disabled) {
     /** Defines a job that runs in the lane. */
@@ -86,7 +88,7 @@ record WebhookServices(
     /** The target of a row; empty if this peer cannot decrypt it now. Any thread that may block. */
     Optional<WebhookTarget> open(WebhookRow row) {
         return row.open(parts.of(Sealer.class).now())
-                .or(() -> copies().get(row.id()).map(row::targetOf));
+                .or(() -> copies().get(row.copyId()).map(row::targetOf));
     }
 
     boolean hasEnded(WebhookRow row) {

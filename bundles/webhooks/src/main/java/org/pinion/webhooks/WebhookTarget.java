@@ -35,9 +35,17 @@ import org.pinion.toolkit.credential.Creator;
  * @param createdMillis when it was added
  * @param secret {@code whsec_} and the signing key in base64
  * @param creator with whom it ends
+ * @param epoch that of the secret; see {@link org.pinion.toolkit.credential.SecretEpochs}
  */
 record WebhookTarget(
-        String name, String id, URI url, List<String> events, long createdMillis, String secret, Creator creator) {
+        String name,
+        String id,
+        URI url,
+        List<String> events,
+        long createdMillis,
+        String secret,
+        Creator creator,
+        int epoch) {
 
     private static final String SECRET_PREFIX = "whsec_";
     private static final String HMAC = "HmacSHA256";
@@ -61,20 +69,30 @@ record WebhookTarget(
      * @param events empty for all
      * @throws IllegalArgumentException if the name or the URL is unusable
      */
-    static WebhookTarget create(String name, String url, List<String> events, long nowMillis, Creator creator) {
-        SecureRandom random = new SecureRandom();
-        byte[] key = new byte[32];
-        random.nextBytes(key);
+    static WebhookTarget create(
+            String name, String url, List<String> events, long nowMillis, Creator creator, int epoch) {
         return new WebhookTarget(
                 name,
-                HexFormat.of().toHexDigits(random.nextLong()),
+                HexFormat.of().toHexDigits(new SecureRandom().nextLong()),
                 parseUrl(url),
                 events.isEmpty()
                         ? EventType.texts()
                         : events.stream().distinct().toList(),
                 nowMillis,
-                SECRET_PREFIX + Base64.getEncoder().encodeToString(key),
-                creator);
+                newSecret(),
+                creator,
+                epoch);
+    }
+
+    /** The same target with a new secret. */
+    WebhookTarget renewed(int currentEpoch) {
+        return new WebhookTarget(name, id, url, events, createdMillis, newSecret(), creator, currentEpoch);
+    }
+
+    private static String newSecret() {
+        byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        return SECRET_PREFIX + Base64.getEncoder().encodeToString(key);
     }
 
     /** The errors do not repeat the URL, which may hold a credential. */

@@ -32,6 +32,8 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.credential.CreatedCredentials;
 import org.pinion.toolkit.credential.Creators;
+import org.pinion.toolkit.credential.SecretEpochs;
+import org.pinion.toolkit.internal.SecretReplacement;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -68,6 +70,7 @@ public final class WebhooksComponent {
                 client,
                 new Queries(parts),
                 new Creators(parts),
+                new SecretEpochs(parts),
                 WebhookRow.TABLE.open(parts),
                 DisabledTarget.TABLE.open(parts));
         webhooks = new Webhooks(services);
@@ -76,6 +79,7 @@ public final class WebhooksComponent {
         parts.provide(ProblemSource.class, webhooks.sealing()::problems);
         parts.provide(EndpointProvider.class, endpoints::endpoints);
         parts.provide(SealedValues.class, webhooks.sealing());
+        parts.provide(SecretReplacement.class, webhooks.sealing().replacement());
         parts.provide(
                 CreatedCredentials.class,
                 revocation -> services.rows().stream()

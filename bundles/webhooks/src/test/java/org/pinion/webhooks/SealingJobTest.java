@@ -20,17 +20,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.json.model.webhooks.NewWebhook;
 import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.credential.Creator;
+import org.pinion.toolkit.internal.SecretReplacement;
 
 /** The URL and the secret of a webhook are sealed in the records unless a peer of an earlier release could then not send its events. */
 class SealingJobTest {
@@ -144,6 +147,49 @@ class SealingJobTest {
 
         assertThat(row()).isNotEqualTo(before).doesNotContain(receiver.secret);
         assertSecondDeliversAlone();
+    }
+
+    @Test
+    void aVoidSecretIsReplacedOnceAlsoInTheCopyOfAPeerThatGetsNoSealingSecret() {
+        cluster.trustsEverybody = true;
+        add();
+        String former = receiver.secret;
+        voidEpochZero();
+
+        assertThat(replaceSecrets().orElseThrow()).contains("(ci)", "webhooks secret");
+        assertThat(replaceSecrets()).isEmpty();
+
+        receiver.secret = first.endpoints().secret("ci").secret();
+        assertThat(receiver.secret).isNotEqualTo(former);
+        assertSecondDeliversAlone();
+    }
+
+    @Test
+    void theSenderReplacesAVoidSecretThatIsLeftInTheRecords() {
+        add();
+        String before = row();
+        voidEpochZero();
+
+        await("a new row", () -> !row().equals(before));
+
+        assertThat(first.endpoints().secret("ci").secret()).isNotEqualTo(receiver.secret);
+    }
+
+    private void voidEpochZero() {
+        for (String key : List.of("ended/0", "void/0")) {
+            cluster.records
+                    .put("secret-epochs", key, new byte[0])
+                    .toCompletableFuture()
+                    .join();
+        }
+    }
+
+    private Optional<String> replaceSecrets() {
+        return first.all(SecretReplacement.class)
+                .filter(WebhookSecretReplacement.class::isInstance)
+                .findFirst()
+                .orElseThrow()
+                .replace(TrackerFakes.peer(9), SecretReplacement.Cause.UNCONFIRMED);
     }
 
     @Test

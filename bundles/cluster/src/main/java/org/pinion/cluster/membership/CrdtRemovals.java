@@ -22,6 +22,7 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.document.DocumentField;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.PeerRemoval;
@@ -49,7 +50,9 @@ final class CrdtRemovals {
 
     private record Ability(boolean able) {}
 
-    private record Leave(boolean force) {}
+    /** The request of a member to be removed. */
+    record Leave(
+            boolean force, @DocumentField(optional = true) boolean keepSecrets) {}
 
     CrdtRemovals(LocalPeer peer, MemberList members, RemovalNotices notices) {
         self = peer.id();
@@ -62,9 +65,9 @@ final class CrdtRemovals {
     }
 
     /** From now on, removes the members that ask for it. */
-    void answer(BiFunction<PeerId, Boolean, Cursor<PeerRemoval.Progress>> removal) {
+    void answer(BiFunction<PeerId, Leave, Cursor<PeerRemoval.Progress>> removal) {
         queries.answer(CAN_REMOVE, (caller, request) -> new Ability(covers(caller) && canRecord()));
-        queries.answerWithStream(LEAVE, (caller, request) -> removal.apply(caller, request.force()));
+        queries.answerWithStream(LEAVE, removal::apply);
     }
 
     /**
@@ -72,7 +75,7 @@ final class CrdtRemovals {
      *
      * @return empty if the consensus is not CRDT, or no member that is online can do it
      */
-    Optional<Cursor<PeerRemoval.Progress>> delegate(boolean force) {
+    Optional<Cursor<PeerRemoval.Progress>> delegate(Leave request) {
         if (crdt.now() == null) {
             return Optional.empty();
         }
@@ -83,7 +86,7 @@ final class CrdtRemovals {
         return queries.askUntil(others, CAN_REMOVE, Query.EMPTY, Ability::able).stream()
                 .filter(outcome -> outcome.response().filter(Ability::able).isPresent())
                 .findFirst()
-                .map(outcome -> queries.stream(outcome.peer(), LEAVE, new Leave(force)));
+                .map(outcome -> queries.stream(outcome.peer(), LEAVE, request));
     }
 
     /** Whether {@link #remove} applies: the peer is another Pinion peer that writes to this CRDT cluster. */

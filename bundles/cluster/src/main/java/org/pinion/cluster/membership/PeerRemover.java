@@ -103,14 +103,17 @@ final class PeerRemover implements PeerRemoval {
 
     /** From now on, removes the members that ask for it. */
     void answer() {
-        crdt.answer((peer, force) -> peer.equals(self) ? start(peer, force) : new Removal(peer, force, true, true));
+        crdt.answer((peer, asked) -> peer.equals(self)
+                ? start(peer, asked.force(), asked.keepSecrets())
+                : new Removal(peer, asked.force(), asked.keepSecrets(), true, true));
     }
 
     @Override
-    public Cursor<Progress> start(PeerId peer, boolean force) {
+    public Cursor<Progress> start(PeerId peer, boolean force, boolean keepSecrets) {
         return peer.equals(self)
-                ? secrets.outlasting(crdt.delegate(force).orElseGet(() -> new Removal(self, force, true, true)))
-                : new Removal(peer, force, true, false);
+                ? secrets.outlasting(crdt.delegate(new CrdtRemovals.Leave(force, keepSecrets))
+                        .orElseGet(() -> new Removal(self, force, keepSecrets, true, true)))
+                : new Removal(peer, force, keepSecrets, true, false);
     }
 
     /** Runs a removal to its end, for as long as it makes progress. Blocks. */
@@ -126,7 +129,7 @@ final class PeerRemover implements PeerRemoval {
      */
     void leave(Duration limit) {
         long began = executors.nanoTime();
-        try (Removal removal = new Removal(self, false, false, true)) {
+        try (Removal removal = new Removal(self, false, false, false, true)) {
             while (removal.advance()) {
                 if (executors.nanoTime() - began > limit.toNanos()) {
                     throw new ClusterException(
@@ -213,6 +216,7 @@ final class PeerRemover implements PeerRemoval {
     private final class Removal implements Cursor<Progress> {
         private final PeerId peer;
         private final boolean force;
+        private final boolean keepSecrets;
         /** False for a peer that leaves on shutdown. */
         private final boolean distrusts;
         /** Whether the command runs at the peer that it removes. */
@@ -227,7 +231,8 @@ final class PeerRemover implements PeerRemoval {
         private @Nullable ClusterException refusal;
         private boolean reachable;
 
-        Removal(PeerId peer, boolean force, boolean distrusts, boolean ownRequest) {
+        Removal(PeerId peer, boolean force, boolean keepSecrets, boolean distrusts, boolean ownRequest) {
+            this.keepSecrets = keepSecrets;
             this.ownRequest = ownRequest;
             this.peer = peer;
             this.distrusts = distrusts;
@@ -390,7 +395,9 @@ final class PeerRemover implements PeerRemoval {
             // A running peer erases nothing while too few members know of its removal; the operator then repeats it.
             if (distrusts && (refusal == null || (underCrdt && !reachable))) {
                 String notice = Stream.of(
-                                progress.notice(), secrets.afterRemoval(peer, wasMember, reachable, force, ownRequest))
+                                progress.notice(),
+                                secrets.afterRemoval(new RemovedSecrets.Removed(
+                                        peer, wasMember, reachable, force, keepSecrets, ownRequest)))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining(". "));
                 progress = new Progress(progress.moved(), 0, progress.underReplicated(), false, notice);

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +34,7 @@ import org.pinion.spi.config.SecretErasure;
 import org.pinion.spi.config.SecretErasure.Remains;
 import org.pinion.spi.consensus.Quorum;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.credential.SecretEpochs;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.SecretReplacement;
 import org.pinion.toolkit.internal.SecretReplacement.Cause;
@@ -62,17 +62,21 @@ final class RemovedSecrets {
     private static final Duration NEWS_LIMIT = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int MAX_NAMED = 8;
+    private static final String REPLACED = "Replaced: ";
 
-    /** What the machine could read in a table of sealed values. Replacing it would cut off its users, so the operator chooses the time. */
-    private static final Map<String, String> SEALED = Map.of(
+    /** By table, what a void epoch cuts off, whether or not this peer runs the table's bundle. */
+    private static final Map<String, String> VOIDED = Map.of(
             "access-keys",
-            "the S3 access keys; issue new ones, and revoke these with \"access-keys rm\"",
+                    "the secrets of the S3 access keys, with their presigned URLs. \"access-keys ls\" marks the keys, and \"access-keys renew ID\" prints a new secret for the client",
             "link-keys",
-            "the share links that exist now; revoke confidential ones with \"share rm\"",
+                    "the keys of share links. \"share ls\" marks the links, which keep their content, and \"share renew ID\" prints a new URL to send");
+
+    /** By table, what the machine could read and only somebody outside the cluster can replace. */
+    private static final Map<String, String> SEALED = Map.of(
             "names",
-            "the keys of published sites, which are their addresses; only publishing under a new key replaces one",
+            "the keys of published sites, which are their IPNS addresses. The machine can redirect an address for IPFS nodes outside the cluster; only publishing under a new key ends that",
             "webhooks",
-            "the URLs and secrets of webhooks; change them at the receivers, and add the webhooks again",
+            "the URLs of webhooks; if one is a credential, change it at the receiver and add the webhook again",
             "plugins",
             "any secrets in the settings of plugins",
             ClusterPolicy.TABLE,
@@ -81,10 +85,26 @@ final class RemovedSecrets {
     private final LocalPeer local;
     private final MemberSnapshots members;
     private final TrustTables trust;
+    private final SecretEpochs epochs;
     private final Queries queries;
     private final SelfRemovalJob selfRemoval;
     private final DeclaredTables<String> sealedTables;
     private final List<SecretReplacement> replacements;
+
+    /**
+     * A removal that is in force.
+     *
+     * @param wasMember false if an earlier command has removed the peer, or if it never was a member
+     * @param keepSecrets whether the operator vouches for its disks
+     * @param ownRequest whether the command runs at the removed peer, which a new cluster secret would cut off before it has the report
+     */
+    record Removed(
+            PeerId peer,
+            boolean wasMember,
+            boolean reachable,
+            boolean force,
+            boolean keepSecrets,
+            boolean ownRequest) {}
 
     private record Erased(List<String> keptIn, boolean keepsClusterSecret) {}
 
@@ -97,6 +117,7 @@ final class RemovedSecrets {
         this.selfRemoval = selfRemoval;
         members = MemberSnapshots.of(local);
         trust = new TrustTables(local.parts());
+        epochs = new SecretEpochs(local.parts());
         queries = new Queries(local.parts());
         sealedTables = new DeclaredTables<>(
                 local.parts(), (policies, table) -> Optional.of(table).filter(policies::holdsSealedValues));
@@ -122,47 +143,66 @@ final class RemovedSecrets {
      * Has a peer that was just removed erase its secrets, or replaces them. A forced removal erases nothing, because the peer's folder may have
      * the only copy of something.
      *
-     * @param wasMember false if an earlier command has removed it, or if it never was a member
-     * @param ownRequest whether the command runs at the removed peer, which a new cluster secret would cut off before it has the report
      * @return what the operator has to know, in lines
      */
-    String afterRemoval(PeerId peer, boolean wasMember, boolean reachable, boolean force, boolean ownRequest) {
-        boolean admitted =
-                wasMember && local.part(ClusterConfig.class).get().joining().admitsBySecret();
+    String afterRemoval(Removed removed) {
+        PeerId peer = removed.peer;
+        boolean admitted = removed.wasMember
+                && local.part(ClusterConfig.class).get().joining().admitsBySecret();
         String admission = admitted ? "New peers need an invitation or \"peers trust\" from now on. " : "";
         try {
-            return admission + eraseOrReplace(peer, wasMember, reachable, force, ownRequest);
+            return admission + eraseOrReplace(removed);
         } catch (ClusterException e) {
             // The removal is in force, and its pins still have to be allocated to others.
+            String repeat = command(peer) + (removed.keepSecrets ? " with --keep-secrets" : "");
             return admission + "The peer's machine may still have the cluster's secrets."
                     + report(
                             peer,
-                            List.of("Their replacement has failed: " + e.getMessage() + ". Repeat " + command(peer)
-                                    + "."));
+                            List.of("Their replacement has failed: " + e.getMessage() + ". Repeat " + repeat + "."));
         }
     }
 
-    private String eraseOrReplace(
-            PeerId peer, boolean wasMember, boolean reachable, boolean force, boolean ownRequest) {
-        if (!wasMember && !members.snapshot().wasRemoved(peer)) {
+    private String eraseOrReplace(Removed removed) {
+        PeerId peer = removed.peer;
+        if (!removed.wasMember && !members.snapshot().wasRemoved(peer)) {
             return "";
         }
-        Optional<Erased> erased = force || !(reachable || ownRequest) ? Optional.empty() : askToErase(peer);
-        if (erased.isPresent()) {
-            // A peer that has removed itself can write no more records.
-            if (!peer.equals(local.id())) {
-                replacements.forEach(service -> service.erasedBy(peer));
+        // A peer that has removed itself can write no more records.
+        boolean writes = !peer.equals(local.id());
+        Optional<Erased> erased =
+                removed.force || !(removed.reachable || removed.ownRequest) ? Optional.empty() : askToErase(peer);
+        if (writes && removed.wasMember) {
+            epochs.forget(peer);
+        }
+        if (writes && (erased.isPresent() || removed.keepSecrets)) {
+            replacements.forEach(service -> service.erasedBy(peer));
+            if (erased.isPresent() || !members.snapshot().trustsEverybody()) {
+                shutOut(peer);
             }
-            return describe(peer, erased.get(), ownRequest);
+        }
+        if (erased.isPresent()) {
+            return describe(removed, erased.get());
         }
         // Under Raft a removed peer stops by itself.
-        String stop = reachable && local.part(Quorum.class).now() == null ? "Stop its daemon now. " : "";
-        if (ownRequest || !(wasMember || force)) {
-            return stop + "If its machine still has the cluster's secrets, replace them with " + command(peer)
-                    + " at a member";
+        String stop = removed.reachable && local.part(Quorum.class).now() == null ? "Stop its daemon now. " : "";
+        if (removed.keepSecrets || removed.ownRequest || !(removed.wasMember || removed.force)) {
+            return stop
+                    + (removed.keepSecrets
+                            ? "No secret was replaced. If somebody else gets its disks"
+                            : "If its machine was not erased")
+                    + ", replace the secrets with " + command(peer) + " at a member";
         }
         return stop + "The peer's machine may still have the cluster's secrets."
-                + report(peer, replaceAll(peer, wasMember ? Cause.UNCONFIRMED : Cause.REPEATED));
+                + report(peer, replaceAll(peer, epochs.isVoidFor(peer) ? Cause.REPEATED : Cause.UNCONFIRMED));
+    }
+
+    /** Without the record, a forced removal only voids more than it has to. */
+    private void shutOut(PeerId peer) {
+        try {
+            epochs.shutOut(peer);
+        } catch (ClusterException e) {
+            LOG.warn("a forced removal of {} would also void the later secrets: {}", peer, e.getMessage());
+        }
     }
 
     private Optional<Erased> askToErase(PeerId peer) {
@@ -193,14 +233,15 @@ final class RemovedSecrets {
         }
     }
 
-    private String describe(PeerId peer, Erased erased, boolean ownRequest) {
+    private String describe(Removed removed, Erased erased) {
+        PeerId peer = removed.peer;
         String done = "The peer has erased its configuration and the cluster's secrets, and stops";
         if (erased.keptIn().isEmpty()) {
             return done;
         }
         // The other peer has chosen this text, which must not control the terminal.
         String places = ReportTexts.firstOf(erased.keptIn(), MAX_NAMED).replaceAll("\\p{Cc}", " ");
-        boolean canReplace = erased.keepsClusterSecret() && !ownRequest;
+        boolean canReplace = erased.keepsClusterSecret() && !removed.ownRequest && !removed.keepSecrets;
         return done + ". Its machine keeps secrets in " + places + "; delete them there."
                 + (canReplace
                         ? report(
@@ -214,8 +255,14 @@ final class RemovedSecrets {
         List<String> lines = new ArrayList<>();
         List<PeerId> unaware = awaitNews(peer);
         if (unaware.isEmpty()) {
-            Stream.of(Secret.values())
-                    .forEach(secret -> replace(secret, peer, cause).ifPresent(lines::add));
+            Optional<String> clusterSecret = replace(Secret.CLUSTER_SECRET, peer, cause);
+            clusterSecret.ifPresent(lines::add);
+            replace(Secret.RECOVERY_SECRET, peer, cause).ifPresent(lines::add);
+            replace(Secret.AUTHORITY, peer, cause).ifPresent(lines::add);
+            lines.addAll(voidSealed(
+                    peer,
+                    clusterSecret.filter(line -> line.startsWith(REPLACED)).isPresent()));
+            replace(Secret.WEBHOOK_SECRETS, peer, cause).ifPresent(lines::add);
         } else {
             List<String> names = unaware.stream()
                     .map(member -> members.snapshot().of(member).name())
@@ -223,17 +270,36 @@ final class RemovedSecrets {
             lines.add("Not replaced: any secret, because " + ReportTexts.firstOf(names, MAX_NAMED)
                     + " would still pass it on to that peer. Repeat " + command(peer) + " later.");
         }
-        new TreeSet<>(sealedTables.inUse())
-                .stream()
-                        .flatMap(table -> Stream.ofNullable(SEALED.get(table)))
-                        .forEach(what -> lines.add("Not replaced: " + what + "."));
+        lines.addAll(linesOfTablesInUse("Not replaced: ", SEALED));
         if (!local.part(ClusterConfig.class).get().privacy().swarm().isEmpty()) {
             lines.add(
-                    "Not replaced: the swarm key, which other IPFS nodes may share; change ipfs_connector.embedded.swarm_key in the service.json of each peer, and the key of those nodes.");
+                    "Not replaced: the swarm key, which other IPFS nodes may share, and with which the machine can still fetch content by its CID; change ipfs_connector.embedded.swarm_key in the service.json of each peer, and the key of those nodes.");
         }
         lines.add(
                 "Not replaced: any passwords and tokens in its service.json or environment, such as the token \"initial\".");
         return lines;
+    }
+
+    /** It does not depend on the other replacements, so an offline member leaves the machine no key that works. */
+    private List<String> voidSealed(PeerId peer, boolean hasNewClusterSecret) {
+        try {
+            // While everybody is trusted, the cluster secret gets the machine the later records too.
+            if (hasNewClusterSecret || !members.snapshot().trustsEverybody()) {
+                epochs.shutOut(peer);
+            }
+            return epochs.voidFor(peer) ? linesOfTablesInUse(REPLACED, VOIDED) : List.of();
+        } catch (ClusterException e) {
+            return List.of("Not replaced: the secrets of any access keys, share links and webhooks: " + e.getMessage()
+                    + ". Repeat " + command(peer) + ".");
+        }
+    }
+
+    private List<String> linesOfTablesInUse(String verdict, Map<String, String> byTable) {
+        return sealedTables.inUse().stream()
+                .sorted()
+                .flatMap(table -> Stream.ofNullable(byTable.get(table)))
+                .map(what -> verdict + what + ".")
+                .toList();
     }
 
     /** Waits until no online member takes the peer for one any more, and returns those that still do. */
@@ -266,11 +332,14 @@ final class RemovedSecrets {
             return Optional.of("Not replaced: " + secret.title()
                             + ", because this peer does not run its feature. If the cluster has one, repeat "
                             + command(peer) + " at a peer that does.")
-                    .filter(line ->
-                            secret != Secret.AUTHORITY || sealedTables.inUse().contains("remote-authorities"));
+                    .filter(line -> switch (secret) {
+                        case CLUSTER_SECRET, RECOVERY_SECRET -> true;
+                        case AUTHORITY -> sealedTables.inUse().contains("remote-authorities");
+                        case WEBHOOK_SECRETS -> sealedTables.inUse().contains("webhooks");
+                    });
         }
         try {
-            return service.get().replace(peer, cause).map(next -> "Replaced: " + secret.title() + ". " + next);
+            return service.get().replace(peer, cause).map(next -> REPLACED + secret.title() + ". " + next);
         } catch (ClusterException e) {
             return Optional.of("Not replaced: " + secret.title() + ": " + e.getMessage() + ".");
         }

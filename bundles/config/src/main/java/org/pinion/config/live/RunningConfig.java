@@ -519,6 +519,15 @@ public final class RunningConfig implements LiveConfig, ConfigReset {
         running = next;
     }
 
+    /** As {@link #saveAsApplied} for the cluster secrets, but into the file that overrides the configured ones. */
+    synchronized void overrideAsApplied(Map<String, String> secrets) throws IOException {
+        running.loaded().rotatedSecrets().write(secrets);
+        ConfigRevision next = revisionOf(running.document());
+        requireValid(next);
+        secrets.forEach(next.loaded().values(Schema.CLUSTER.label())::set);
+        running = next;
+    }
+
     synchronized FeatureFile featureFile() {
         return new FeatureFile(running.loaded(), flags);
     }

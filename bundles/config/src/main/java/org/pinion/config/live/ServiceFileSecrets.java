@@ -14,9 +14,13 @@
 package org.pinion.config.live;
 
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.pinion.config.file.PeerPaths;
+import org.pinion.config.file.ServiceFile;
 import org.pinion.config.identity.PeerSecrets;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.Schema;
@@ -26,7 +30,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.ClusterSecretStore;
 import org.pinion.spi.config.ClusterSecrets;
 
-/** Keeps the cluster secrets in the section {@code cluster} of service.json. Any thread. */
+/** Keeps the cluster secrets in the section {@code cluster} of service.json, or else in a {@link org.pinion.config.load.RotatedSecretsFile}. Any thread. */
 public final class ServiceFileSecrets implements ClusterSecretStore {
     private static final String CURRENT = "secret";
     private static final String NEXT = "next_secret";
@@ -54,24 +58,37 @@ public final class ServiceFileSecrets implements ClusterSecretStore {
 
     @Override
     public Optional<String> obstacle() {
+        Path own = PeerPaths.own(config.current().loaded().folder());
+        return fitsServiceFile() || Files.notExists(own) || Files.isWritable(own)
+                ? Optional.empty()
+                : Optional.of("the folder " + own + " is read-only");
+    }
+
+    private boolean fitsServiceFile() {
         LoadedConfig loaded = config.current().loaded();
-        for (String path : List.of(CURRENT, NEXT, PREVIOUS)) {
-            String variable =
-                    loaded.variable(Schema.CLUSTER, Schema.CLUSTER.key(path).orElseThrow());
-            if (!variable.isEmpty()) {
-                return Optional.of("the environment variable " + variable + " overrides service.json");
-            }
-        }
-        return config.saveObstacle();
+        return !loaded.rotatedSecrets().isInForce()
+                && Stream.of(CURRENT, NEXT, PREVIOUS)
+                        .allMatch(path -> loaded.variable(
+                                        Schema.CLUSTER, Schema.CLUSTER.key(path).orElseThrow())
+                                .isEmpty())
+                && config.saveObstacle().isEmpty()
+                && Files.isWritable(loaded.folder().resolve(ServiceFile.FILE));
     }
 
     @Override
     public synchronized void write(ClusterSecrets secrets) throws IOException {
-        Optional<String> obstacle = obstacle();
-        if (obstacle.isPresent()) {
-            throw new ClusterException(ErrorCode.BAD_REQUEST, obstacle.get());
+        Map<String, String> values =
+                Map.of(CURRENT, secrets.current(), NEXT, secrets.next(), PREVIOUS, secrets.previous());
+        values.forEach((key, value) -> {
+            if (!value.matches("([0-9a-f]{64})?")) {
+                throw new ClusterException(ErrorCode.BAD_REQUEST, "cluster." + key + " must be 64 hexadecimal digits");
+            }
+        });
+        if (fitsServiceFile()) {
+            config.saveAsApplied(values);
+        } else {
+            config.overrideAsApplied(values);
         }
-        config.saveAsApplied(Map.of(CURRENT, secrets.current(), NEXT, secrets.next(), PREVIOUS, secrets.previous()));
         peerSecrets.rotate(secrets);
     }
 }

@@ -60,6 +60,7 @@ public final class LoadedConfig {
     private final Map<String, String> environment;
     private final Schema schema;
     private final AppliedPolicy policy;
+    private final RotatedSecretsFile rotatedSecrets;
     /** What the bundles declare now. It differs from {@link #schema} while the running values violate it. */
     private Schema declared;
 
@@ -85,6 +86,7 @@ public final class LoadedConfig {
 
     private LoadedConfig(Path folder, Map<String, String> environment, Schema schema, PolicyLayer layer) {
         policy = new AppliedPolicy(layer, folder, environment);
+        rotatedSecrets = new RotatedSecretsFile(folder);
         this.schema = schema;
         this.declared = schema;
         this.folder = folder;
@@ -266,6 +268,7 @@ public final class LoadedConfig {
         origin = raw.origin();
         readSections();
         readEnvironment();
+        rotatedSecrets.applyTo(values("cluster"), faults);
         withoutPolicy.putAll(values);
         policy.applyTo(schema, values, present);
     }
@@ -383,6 +386,11 @@ public final class LoadedConfig {
 
     private boolean readsVariables(Section section) {
         return section.environment() == Section.Environment.ALWAYS || present.contains(section.label());
+    }
+
+    /** The file whose cluster secrets may override the configured ones. */
+    public RotatedSecretsFile rotatedSecrets() {
+        return rotatedSecrets;
     }
 
     public AppliedPolicy policy() {

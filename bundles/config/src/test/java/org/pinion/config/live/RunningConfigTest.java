@@ -272,6 +272,57 @@ class RunningConfigTest {
     }
 
     @Test
+    void aSecretFromAVariableIsRotatedInThePeersFolderUntilTheVariableChanges() throws Exception {
+        Map<String, String> deployed =
+                Map.of("CLUSTER_SECRET", "11".repeat(32), "CLUSTER_PREVIOUSSECRET", "00".repeat(32));
+        RunningConfig running = start(PeerDir.fresh(dir), deployed, DaemonFlags.NONE);
+        ServiceFileSecrets store = new ServiceFileSecrets(running, secrets);
+        ClusterSecrets rotated = new ClusterSecrets("22".repeat(32), "", "");
+        Path kept = dir.resolve("pinion/cluster-secret.json");
+        String before = file();
+
+        assertThat(store.obstacle()).isEmpty();
+        store.write(new ClusterSecrets(rotated.current(), "", "11".repeat(32)));
+        store.write(rotated);
+
+        assertThat(running.reload()).isEmpty();
+        assertThat(store.read()).isEqualTo(rotated);
+        assertThat(file()).isEqualTo(before);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(kept)))
+                .isEqualTo("rw-------");
+        assertThat(secretsAtStart(deployed)).isEqualTo(rotated);
+        assertThat(secretsAtStart(Map.of("CLUSTER_SECRET", "11".repeat(32), "CLUSTER_NEXTSECRET", "33".repeat(32))))
+                .isEqualTo(new ClusterSecrets(rotated.current(), "33".repeat(32), ""));
+
+        assertThat(secretsAtStart(Map.of("CLUSTER_SECRET", "44".repeat(32))))
+                .isEqualTo(new ClusterSecrets("44".repeat(32), "", ""));
+        assertThat(kept).doesNotExist();
+    }
+
+    @Test
+    void aDamagedRotatedSecretIsAFaultAndARemovalErasesIt() throws Exception {
+        Map<String, String> deployed = Map.of("CLUSTER_SECRET", "11".repeat(32));
+        RunningConfig running = start(PeerDir.fresh(dir), deployed, DaemonFlags.NONE);
+        new ServiceFileSecrets(running, secrets).write(new ClusterSecrets("22".repeat(32), "", ""));
+        Path kept = dir.resolve("pinion/cluster-secret.json");
+        Files.writeString(kept, "{}");
+
+        assertThat(LoadedConfig.of(dir, deployed).faults())
+                .singleElement()
+                .asString()
+                .contains("cluster-secret.json");
+
+        new FolderErasure(running).erase();
+        assertThat(kept).doesNotExist();
+    }
+
+    private ClusterSecrets secretsAtStart(Map<String, String> environment) throws Exception {
+        LoadedConfig loaded = LoadedConfig.of(dir, environment);
+        loaded.rotatedSecrets().deleteIfSuperseded();
+        return ServiceFileSecrets.of(loaded);
+    }
+
+    @Test
     void aKeyIsSetAtOnceAndTheFileStaysUntilItIsSaved() throws Exception {
         RunningConfig running = start(PeerDir.fresh(dir));
         String before = file();

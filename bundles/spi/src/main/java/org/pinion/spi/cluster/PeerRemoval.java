@@ -30,7 +30,16 @@ public interface PeerRemoval {
      *
      * @param force remove the peer at once, whatever it holds
      */
-    Cursor<Progress> start(PeerId peer, boolean force);
+    default Cursor<Progress> start(PeerId peer, boolean force) {
+        return start(peer, force, false);
+    }
+
+    /**
+     * As {@link #start(PeerId, boolean)}.
+     *
+     * @param keepSecrets the operator vouches that nobody else gets the peer's disks, so no secret of the cluster is replaced
+     */
+    Cursor<Progress> start(PeerId peer, boolean force, boolean keepSecrets);
 
     /**
      * How far a removal is.

@@ -17,20 +17,20 @@ import java.io.IOException;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Reads and writes this peer's cluster secrets in service.json. Any thread; blocks on the disk. */
+/** Reads and writes this peer's cluster secrets: in service.json, or in {@code pinion/cluster-secret.json} if that cannot take them. Any thread; blocks on the disk. */
 @ProviderType
 public interface ClusterSecretStore {
     /** The secrets that the running peer uses. */
     ClusterSecrets read();
 
-    /** Why they cannot be written, such as an environment variable that overrides the file; empty if they can. */
+    /** Why they cannot be written, such as a read-only folder; empty if they can. */
     Optional<String> obstacle();
 
     /**
      * Writes them durably, and nothing else that is unsaved. {@link Secrets}, invitations and follower templates have them from then
      * on; the caller applies them to the running host.
      *
-     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} if one is invalid, or with the {@link #obstacle}
+     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} if one is invalid
      */
     void write(ClusterSecrets secrets) throws IOException;
 }

@@ -58,6 +58,18 @@ public record Creator(
         return expires != null && expires.isBefore(wanted) ? expires : wanted;
     }
 
+    /** What ends a credential of this creator once another one has got a new secret for it: the end of either. */
+    public Creator and(Creator renewer) {
+        return isOperator()
+                ? renewer
+                : new Creator(
+                        name,
+                        Stream.concat(revocations.stream(), renewer.revocations.stream())
+                                .distinct()
+                                .toList(),
+                        expires == null ? renewer.expires : renewer.limit(expires));
+    }
+
     /** A sentence that tells the user when something new ends, such as "This key"; empty for the operator. */
     public String hint(String subject) {
         return isOperator()

@@ -22,7 +22,8 @@ public interface SecretReplacement {
     enum Secret {
         CLUSTER_SECRET("the cluster secret"),
         RECOVERY_SECRET("the recovery secret"),
-        AUTHORITY("the certificate authority");
+        AUTHORITY("the certificate authority"),
+        WEBHOOK_SECRETS("the secrets of webhooks");
 
         private final String title;
 
@@ -46,7 +47,7 @@ public interface SecretReplacement {
         KEPT_BY_OPERATOR
     }
 
-    /** Reports that a removed peer has erased the secret, which therefore stays. */
+    /** Reports that a removed peer has erased the secret, or that its disks are safe, so the secret stays. */
     default void erasedBy(PeerId removed) {}
 
     /** The secret that this service replaces. */

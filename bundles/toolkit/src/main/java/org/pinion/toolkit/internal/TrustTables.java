@@ -25,6 +25,7 @@ import org.pinion.spi.consensus.TrustRecord;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.credential.SecretEpochs;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TablePolicy;
@@ -51,6 +52,7 @@ public final class TrustTables {
     private final TableRows<TrustRecord> peers;
     private final TableRows<String> removals;
     private final TableRows<String> admission;
+    private final SecretEpochs epochs;
     private final Part<RemovalState> history;
     private final Part<Quorum> quorum;
 
@@ -60,6 +62,7 @@ public final class TrustTables {
         peers = PEERS.open(parts);
         removals = REMOVALS.open(parts);
         admission = ADMISSION.open(parts);
+        epochs = new SecretEpochs(parts);
         history = parts.of(RemovalState.class);
         quorum = parts.of(Quorum.class);
     }
@@ -148,6 +151,7 @@ public final class TrustTables {
             // The removal stands for the end of the admission, which must outlast it.
             endAdmission("the cluster secret was on the removed peer " + peer);
         }
+        epochs.forget(peer);
         removalsOf(peer).forEach(removals::delete);
         if (!of(peer).orElse(false)) {
             trust(peer);

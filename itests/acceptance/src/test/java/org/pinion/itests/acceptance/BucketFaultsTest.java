@@ -103,12 +103,12 @@ class BucketFaultsTest {
                 assertThat(refusal.out() + refusal.err()).contains("peer1", "--force");
                 assertThat(linkStatus(a, link)).isEqualTo(503);
                 assertThat(peers.status(0, revoked, "deleted")).isEqualTo(503);
-                a.ctl("--token", a.operatorToken(), "peers", "rm", "--force", c.id())
+                a.ctl("--token", a.operatorToken(), "peers", "rm", "--force", "--keep-secrets", c.id())
                         .expectSuccess();
             }
             b.start();
             if (consensus.equals("raft")) {
-                a.awaitReady().ctl("peers", "rm", c.id()).expectSuccess();
+                a.awaitReady().ctl("peers", "rm", "--keep-secrets", c.id()).expectSuccess();
             }
 
             peers.assertObjectsAfterGc(Map.of("added", "new object", "overwritten", "new content"));

@@ -298,7 +298,12 @@ class CrdtRunbooksTest {
         String exclude = "--exclude=" + c.id();
 
         assertThat(a.ctl("secret", "switch").out()).contains("secrets create");
-        assertThat(a.ctl("secret", "add").out()).contains("nothing was changed", "CLUSTER_SECRET", "--exclude");
+        // The peer whose secret is a variable takes part too. Before a switch, "remove" cancels the rotation.
+        a.ctl("secret", "add").expectSuccess();
+        assertThat(c.folder().resolve("pinion/cluster-secret.json"))
+                .content()
+                .contains(Keyrings.stored(a).path("next_secret").asText());
+        a.ctl("secret", "remove").expectSuccess();
         assertThat(Keyrings.stored(a).has("next_secret")).isFalse();
 
         String report = a.ctl("secret", "add", exclude).expectSuccess();

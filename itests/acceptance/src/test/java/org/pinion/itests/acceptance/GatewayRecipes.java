@@ -67,7 +67,7 @@ interface GatewayRecipes extends OnTutorialCluster {
         return peer.folder().resolveSibling("media-key.env");
     }
 
-    private static String newKey(TestPeer peer, String... limits) {
+    static String newKey(TestPeer peer, String... limits) {
         List<String> words = new ArrayList<>(List.of("access-keys", "create", "--user=publisher"));
         words.addAll(List.of(limits));
         return peer.ctl(words.toArray(String[]::new)).expectSuccess();
@@ -77,7 +77,7 @@ interface GatewayRecipes extends OnTutorialCluster {
         return URI.create(peer.ctl("s3", "setup").expectSuccess().replaceAll("(?s).*AWS_ENDPOINT_URL=(\\S+).*", "$1"));
     }
 
-    private static S3Client s3(TestPeer peer, String variables) {
+    static S3Client s3(TestPeer peer, String variables) {
         return S3Client.builder()
                 .endpointOverride(s3Url(peer))
                 .region(Region.US_EAST_1)

@@ -14,14 +14,18 @@
 package org.pinion.itests.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Program;
+import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** A removed machine has nothing left that works. */
 interface RemovalRecipes extends OnTutorialCluster {
@@ -77,6 +81,9 @@ interface RemovalRecipes extends OnTutorialCluster {
         TestPeer c = cluster().c();
         String secret = clusterSecret(c);
         String recovery = recoverySecret(c);
+        String key = GatewayRecipes.newKey(a);
+        String cid = NodeContent.add(a, "behind a link", "--wait").cid();
+        String link = URI.create(a.ctl("share", cid).expectSuccess().strip()).getRawPath();
 
         Program.Result removed = a.ctl("peers", "rm", "--force", c.id());
 
@@ -84,6 +91,8 @@ interface RemovalRecipes extends OnTutorialCluster {
         assertThat(removed.err()).contains("Replaced: the cluster secret", "Replaced: the recovery secret");
         assertThat(clusterSecret(b)).isEqualTo(clusterSecret(a)).isNotEqualTo(secret);
         assertThat(clusterSecret(c)).isEqualTo(secret);
+        assertKeyWorksOnlyWithANewSecret(b, key);
+        assertLinkWorksOnlyUnderANewUrl(b, link);
         Await.until(
                 "the removed peer cannot connect",
                 RaftPeers.LIMIT,
@@ -100,6 +109,26 @@ interface RemovalRecipes extends OnTutorialCluster {
         assertThat(clusterSecret(cluster().c()))
                 .as("the secret of an invited peer")
                 .isEqualTo(clusterSecret(a));
+    }
+
+    private static void assertKeyWorksOnlyWithANewSecret(TestPeer peer, String variables) {
+        try (S3Client former = GatewayRecipes.s3(peer, variables)) {
+            assertThatThrownBy(former::listBuckets).hasMessageContaining("access-keys renew");
+            String id = variables.replaceAll("(?s).*AWS_ACCESS_KEY_ID=(\\S+).*", "$1");
+            try (S3Client renewed =
+                    GatewayRecipes.s3(peer, peer.ctl("access-keys", "renew", id).expectSuccess())) {
+                assertThat(renewed.listBuckets().buckets()).isNotEmpty();
+            }
+            assertThatThrownBy(former::listBuckets).hasMessageContaining("403");
+        }
+    }
+
+    private static void assertLinkWorksOnlyUnderANewUrl(TestPeer peer, String path) throws Exception {
+        String id = path.substring("/share/pinionlink_".length()).substring(0, 16);
+        URI renewed = URI.create(peer.ctl("share", "renew", id).expectSuccess().strip());
+        assertThat(Rest.send("GET", renewed.getPort(), renewed.getRawPath()).status())
+                .isEqualTo(200);
+        assertThat(Rest.send("GET", renewed.getPort(), path).status()).isEqualTo(404);
     }
 
     private static String clusterSecret(TestPeer peer) {

@@ -46,6 +46,7 @@ class CommandConventionTest {
 
     /** By noun, the acts and reports that no common verb describes. A synonym of a common verb is an alias instead. */
     private static final Map<String, String> SPECIAL_VERBS = Map.ofEntries(
+            Map.entry("access-keys", "renew"),
             Map.entry("buckets", "snapshot"),
             Map.entry("config", "get unset diff"),
             Map.entry("contexts", "use"),
@@ -69,11 +70,12 @@ class CommandConventionTest {
             Map.entry("s3", "setup"),
             Map.entry("scrub", "copies damage"),
             Map.entry("secrets", "switch recovery rotate-recovery"),
+            Map.entry("share", "renew"),
             Map.entry("state", "compact"),
             Map.entry("trash", "restore empty"),
             Map.entry("usage", "total by"),
             Map.entry("versions", "rollback"),
-            Map.entry("webhooks", "test enable deliveries"));
+            Map.entry("webhooks", "test enable deliveries secret"));
 
     /** The peer renders these tables, because notes about the whole list follow them. */
     private static final Set<String> TABLES_IN_MESSAGES = Set.of("jobs ls", "trash ls");

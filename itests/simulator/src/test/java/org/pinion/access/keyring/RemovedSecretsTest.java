@@ -284,6 +284,28 @@ class RemovedSecretsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"CRDT, forced", "RAFT, dead", "CRDT, variable"})
+    void theOperatorWhoVouchesForTheDisksKeepsAllSecrets(Mode mode, String how) {
+        start(mode, 3);
+        remains = new SecretErasure.Remains(List.of("the variable CLUSTER_SECRET"), true);
+        if (how.equals("dead")) {
+            leaving.kill();
+        }
+
+        String notice = cluster.peer(0)
+                .operator()
+                .removeKeepingSecrets(leaving.id.toString(), how.equals("forced"))
+                .notice();
+        cluster.run(A_WHILE);
+
+        assertThat(notice).doesNotContain("Replaced", "Not replaced");
+        assertThat(erased).hasSize(how.equals("variable") ? 1 : 0);
+        assertThat(stored.values()).containsOnly(OLD);
+        assertThat(cluster.peer(1).problems()).noneMatch(code -> code.contains("secret"));
+        assertThat(recoverySecret()).isEqualTo(recovery);
+    }
+
+    @ParameterizedTest
     @EnumSource(Mode.class)
     void aPeerThatRemovesItselfErasesItsSecrets(Mode mode) {
         start(mode, 3);

@@ -47,6 +47,7 @@ import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.credential.CredentialOwner;
+import org.pinion.toolkit.credential.SecretEpochs;
 import org.pinion.toolkit.internal.OwnerLookup;
 import org.pinion.toolkit.internal.ShareLinks;
 import org.pinion.toolkit.text.ReportTexts;
@@ -66,6 +67,21 @@ class LinkClaimsTest {
         Link link = links.share(ADA, reference);
         links.nightly(ADA, 2, 1);
         return link;
+    }
+
+    @Test
+    void aVoidLinkKeepsItsContentForItsNewUrl() {
+        start();
+        Link link = outlastingItsVersion("nightly/11");
+        new SecretEpochs(links.cluster.peer(0).process().parts).voidFor(TrackerFakes.peer(9));
+        links.pass();
+        assertThat(links.open(link)).singleElement().asString().startsWith("410 this link is void");
+
+        String path =
+                links.as(ADA).column("path", "ShareRenew", "id=" + link.id()).get(0);
+        links.pass();
+
+        assertThat(links.open(new Link(link.id(), path.split("/", -1)[2], ""))).containsExactly("11 11");
     }
 
     private void assertEnded(Link link, Integer... pins) {

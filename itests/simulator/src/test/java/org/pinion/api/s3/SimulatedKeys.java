@@ -27,6 +27,11 @@ public final class SimulatedKeys {
         return peer.get(AccessKeys.class).require(id).caller();
     }
 
+    /** The secret with which a request has to be signed. */
+    public static String secret(SimulatedPeer peer, String id) {
+        return peer.get(AccessKeys.class).require(id).secret();
+    }
+
     /** Creates an operator's key whose record has exactly these entries, and returns its ID. */
     public static String store(SimulatedPeer peer, String... buckets) {
         return peer.get(AccessKeys.class)

@@ -133,17 +133,22 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
 
     /** As {@code peers rm}; returns the last report. */
     public PeerRemoval.Progress removePeer(String idOrName) {
-        return removePeer(idOrName, false);
+        return removePeer(idOrName, false, false);
+    }
+
+    /** As {@code peers rm --keep-secrets}. */
+    public PeerRemoval.Progress removeKeepingSecrets(String idOrName, boolean force) {
+        return removePeer(idOrName, force, true);
     }
 
     /** As {@code peers rm --force}. */
     public PeerRemoval.Progress forceRemoval(String idOrName) {
-        return removePeer(idOrName, true);
+        return removePeer(idOrName, true, false);
     }
 
-    private PeerRemoval.Progress removePeer(String idOrName, boolean force) {
+    private PeerRemoval.Progress removePeer(String idOrName, boolean force, boolean keepSecrets) {
         List<PeerRemoval.Progress> reports = drain(
-                peer.get(PeerRemoval.class).start(peer.get(PeerNames.class).resolve(idOrName), force));
+                peer.get(PeerRemoval.class).start(peer.get(PeerNames.class).resolve(idOrName), force, keepSecrets));
         return reports.get(reports.size() - 1);
     }
 

@@ -83,9 +83,9 @@ final class ClusterSecretReplacement implements SecretReplacement {
             }
             throw new ClusterException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
         }
-        return Optional.of(
-                "Copy cluster.secret from a member's service.json into your backup and your configuration management, and"
-                        + " give it to clients that use --secret. Open invitations are void.");
+        return Optional.of("It is " + Rotation.PLACE
+                + ". Copy it into your backup and your deployment's variable or Secret, which a new peer needs,"
+                + " and give it to clients that use --secret. Open invitations are void.");
     }
 
     /** A peer that has left at its shutdown, or was invited and has yet to start, is no participant of a rotation. */

@@ -39,6 +39,10 @@ import org.pinion.toolkit.query.Queries;
  */
 final class Rotation {
 
+    /** Where an operator finds the current secret. */
+    static final String PLACE =
+            "\"secret\" in a member's pinion/cluster-secret.json, or without that file in its service.json";
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final PeerId self;
@@ -96,9 +100,8 @@ final class Rotation {
                 ? ""
                 : "it does not have the secret " + target + "; run \"secrets create\" again");
         apply(participants, new Request("switch", null, target, null));
-        return who() + " now dial with the secret " + target
-                + " and still accept the old one. Give the new one, which is"
-                + " cluster.secret in service.json, to followers and excluded peers. Next: ipfs-cluster-ctl secrets rm";
+        return who() + " now dial with the secret " + target + " and still accept the old one. The new one is " + PLACE
+                + ". Give it to followers, excluded peers and your deployment's variable or Secret. Next: ipfs-cluster-ctl secrets rm";
     }
 
     /** Makes every participant accept only the secret that it dials with. Before a switch, this cancels the rotation. */

@@ -101,6 +101,14 @@ final class LinkClaims {
         };
     }
 
+    /** When the claim of a link ends. */
+    Instant keptUntil(LinkRow link) {
+        return sourceOf(link)
+                .flatMap(source -> claims.get().find(source.kept(), source.claim()))
+                .map(claim -> claim.owner().terms().expireAt())
+                .orElse(link.expires());
+    }
+
     /** Gives a link its claim, and returns when that ends, which is before the link's expiry if the source expires first. */
     Instant begin(LinkRow link, @Nullable Claim origin) {
         Pin root = pinset.get().get(link.root()).orElse(null);

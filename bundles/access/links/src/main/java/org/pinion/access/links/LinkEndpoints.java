@@ -31,6 +31,7 @@ import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
+import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.flow.Cursor;
@@ -38,9 +39,13 @@ import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.credential.RevocationResult;
 import org.pinion.toolkit.job.Dormant;
 
-/** Creates, lists and revokes share links. Every role may, because a user shares only their own content. */
+/** Creates, lists, renews and revokes share links. Every role may, because a user shares only their own content. */
 final class LinkEndpoints {
     private static final String EXPIRE_IN = "expire-in";
+    private static final Parameter ID = Parameter.path(
+            "id",
+            ApiSchema.STRING.with("format", "share"),
+            "The link's ID, which is also the 16 characters after pinionlink_");
 
     private final Dormant<LinksModule> module;
 
@@ -53,7 +58,7 @@ final class LinkEndpoints {
     }
 
     static List<Declaration<LinkEndpoints>> declarations() {
-        return List.of(creating(), listing(), revoking());
+        return List.of(creating(), listing(), renewing(), revoking());
     }
 
     private static Declaration<LinkEndpoints> creating() {
@@ -94,16 +99,28 @@ final class LinkEndpoints {
                         .column("USER", "user")
                         .column("CREATED", "created")
                         .column("EXPIRES", "expires")
-                        .column("CID", "cid"))
+                        .column("CID", "cid")
+                        .column("NOTE", "note"))
                 .jsonOf(LinkEndpoints::list);
+    }
+
+    private static Declaration<LinkEndpoints> renewing() {
+        return scoped(Endpoint.post(
+                        "ShareRenew", "/shares/{id}/renew", "Prints a new URL for a link after the removal of a peer"))
+                .sensitive()
+                .parameters(ID)
+                .response(Documents.json(NewShareLink.class))
+                .command(EndpointCommand.of("share renew", "id")
+                        .describedAs(
+                                "The link keeps its ID, its content and its expiry. From then on it also ends with the token that has renewed it.")
+                        .example("{} 5f0c2a9e71d3b846", "prints the URL to send in place of the former one")
+                        .shownAs("{url}"))
+                .jsonOf(LinkEndpoints::renew);
     }
 
     private static Declaration<LinkEndpoints> revoking() {
         return scoped(Endpoint.delete("ShareRemove", "/shares/{id}", "Revokes a link"))
-                .parameters(Parameter.path(
-                        "id",
-                        ApiSchema.STRING.with("format", "share"),
-                        "The link's ID, which is also the 16 characters after pinionlink_"))
+                .parameters(ID)
                 .response(Documents.json(CommandResult.class))
                 .command(EndpointCommand.of("share rm", "id")
                         .example("{} 5f0c2a9e71d3b846", "ends the link at all peers")
@@ -134,7 +151,8 @@ final class LinkEndpoints {
                         link.cid(),
                         link.source(),
                         link.created(),
-                        link.expires()))
+                        link.expires(),
+                        module.get().keys().isVoid(link) ? "needs \"share renew\"" : null))
                 .toList());
     }
 
@@ -150,20 +168,36 @@ final class LinkEndpoints {
         }
     }
 
-    private CommandResult revoke(EndpointCall call) {
+    private NewShareLink renew(EndpointCall call) {
+        LinkRow link = named(call);
+        if (!module.get().links().isValid(link, module.get().clock().estimate()) || !hasContent(link)) {
+            throw new HttpStatusException(
+                    410, "the link " + link.id() + " has ended; create another one with \"share\"");
+        }
+        return module.get().issuer().renew(link, call.exchange());
+    }
+
+    private LinkRow named(EndpointCall call) {
         String id = call.text("id");
         if (!LinkSecret.isId(id)) {
             // The text may be the link itself, so it is not repeated.
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST, "the ID of a link has 16 hexadecimal digits; \"share ls\" lists the IDs");
         }
-        Credentials<LinkRow> links = module.get().links();
-        LinkRow link = links.get(id)
+        LinkRow link = module.get()
+                .links()
+                .get(id)
                 .filter(found -> manages(call.exchange().caller(), found))
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND, "you have no link " + id + "; \"share ls\" lists your links"));
         call.exchange().auditTarget(id + " " + link.source());
-        RevocationResult result = links.revoke(id).orElseThrow();
+        return link;
+    }
+
+    private CommandResult revoke(EndpointCall call) {
+        LinkRow link = named(call);
+        String id = link.id();
+        RevocationResult result = module.get().links().revoke(id).orElseThrow();
         module.get().claims().release(link);
         return new CommandResult(
                 result.message("the link " + id + " to " + ContentReferences.quote(link.label()) + " was revoked"));

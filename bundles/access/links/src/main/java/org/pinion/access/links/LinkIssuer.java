@@ -22,6 +22,7 @@ import org.pinion.json.model.links.NewShareLink;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -79,9 +80,7 @@ final class LinkIssuer {
                             + " s; synchronize them with NTP");
         }
         String keyId = keys.current();
-        byte[] key = keys.open(keyId)
-                .orElseThrow(() -> new ClusterException(
-                        ErrorCode.UNAVAILABLE, "this peer cannot open the key " + keyId + " for links; try again"));
+        byte[] key = open(keyId);
         LinkRow link = new LinkRow(
                 LinkSecret.newId(),
                 owner,
@@ -95,6 +94,34 @@ final class LinkIssuer {
         exchange.auditTarget(link.id() + " until " + expires + " " + link.source());
         add(link, now.later());
         return describe(link, key, claim(link, found), gateway);
+    }
+
+    /** Signs a link whose URL is void with the current key. Its claim stays, so this also works for content that only the link keeps. */
+    synchronized NewShareLink renew(LinkRow former, Exchange exchange) {
+        if (links.get(former.id()).filter(keys::isVoid).isEmpty()) {
+            throw new HttpStatusException(
+                    409,
+                    "the URL of the link " + former.id()
+                            + " is not void; to replace it, create another link and revoke this one");
+        }
+        Creator renewer = creators.of(exchange.caller());
+        if (renewer.limit(former.expires()).isBefore(former.expires())) {
+            throw new ClusterException(
+                    ErrorCode.FORBIDDEN,
+                    "the link lasts until " + former.expires() + ", and the " + renewer.name() + " only until "
+                            + renewer.expires() + "; use a token that lasts as long as the link");
+        }
+        ApiUrls.Location gateway = urls.get().locate("gateway", exchange.request());
+        LinkRow link = former.renewed(keys.current(), renewer);
+        NewShareLink renewed = describe(link, open(link.key()), claims.keptUntil(link), gateway);
+        links.issue(link);
+        return renewed;
+    }
+
+    private byte[] open(String keyId) {
+        return keys.open(keyId)
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.UNAVAILABLE, "this peer cannot open the key " + keyId + " for links; try again"));
     }
 
     /** A link without a claim would be listed, although nobody has its secret. */

@@ -29,7 +29,7 @@ import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TablePolicy;
 
 /**
- * The record of a share link. It is written once, and has no secret.
+ * The record of a share link. Only a renewal writes it again, and it has no secret.
  *
  * @param owner null if an operator has created the link
  * @param source the path from a pin's root that led to {@code cid}
@@ -62,6 +62,12 @@ record LinkRow(
     /** Empty for an operator. */
     String user() {
         return owner == null ? "" : owner.user();
+    }
+
+    /** The link with another URL, which ends with the one who gets it too. */
+    LinkRow renewed(String newKey, Creator renewer) {
+        Creator both = creator == null ? renewer : creator.and(renewer);
+        return new LinkRow(id, owner, cid, source, label, created, expires, newKey, both.isOperator() ? null : both);
     }
 
     /** The pin in which the content was found. */

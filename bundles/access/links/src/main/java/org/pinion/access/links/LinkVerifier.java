@@ -52,6 +52,9 @@ record LinkVerifier(Credentials<LinkRow> links, SigningKeys keys, LinkClock cloc
         if (found.isRevoked()) {
             throw unpinned();
         }
+        if (keys.isVoid(found)) {
+            throw new HttpStatusException(410, "this link is void, because the cluster has replaced its keys" + ASK);
+        }
         return new Grant(
                 link.cid(),
                 IpfsPath.parse(link.source()),

@@ -17,10 +17,12 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.pinion.json.document.DocumentField;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.credential.FoundCredential;
+import org.pinion.toolkit.credential.SecretEpochs;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TablePolicy;
@@ -43,18 +45,37 @@ final class SigningKeys {
 
     private final TableRows<Row> rows;
     private final Part<Sealer> sealer;
+    private final SecretEpochs epochs;
 
     /**
      * A stored key.
      *
      * @param generation grows with each rotation; only keys of the highest one sign new links
      * @param sealed the result of {@link Sealer#seal} in base64
+     * @param epoch see {@link SecretEpochs}
      */
-    record Row(int generation, String sealed) {}
+    record Row(
+            int generation,
+            String sealed,
+            @DocumentField(optional = true) int epoch) {}
 
     SigningKeys(Parts parts) {
         rows = TABLE.open(parts);
         sealer = parts.of(Sealer.class);
+        epochs = new SecretEpochs(parts);
+    }
+
+    /** Whether a removed peer knew the key of a link, and so its URL. */
+    boolean isVoid(LinkRow link) {
+        return rows.get(link.key()).filter(row -> epochs.isVoid(row.epoch())).isPresent();
+    }
+
+    /** The same for a request. */
+    boolean isVoid(FoundCredential<LinkRow> link) {
+        return link.read(rows)
+                .get(link.row().key())
+                .filter(row -> epochs.isVoid(row.epoch(), link))
+                .isPresent();
     }
 
     /** Empty if the row or its sealing secret has not reached this peer. */
@@ -72,12 +93,14 @@ final class SigningKeys {
         return sealer.get().open(Base64.getDecoder().decode(row.sealed()), context(id));
     }
 
-    /** The ID of the key for a new link. It is created if this peer can open none of the latest generation. */
+    /** The ID of the key for a new link. It is created if this peer can open none of the latest generation and epoch. */
     synchronized String current() {
         Map<String, Row> all = all();
         int latest = latestGeneration(all);
+        int epoch = epochs.current();
         return all.entrySet().stream()
                 .filter(key -> key.getValue().generation() == latest
+                        && key.getValue().epoch() == epoch
                         && open(key.getKey(), key.getValue()).isPresent())
                 .map(Map.Entry::getKey)
                 .findFirst()
@@ -95,7 +118,7 @@ final class SigningKeys {
         for (Map.Entry<String, Row> key : all.entrySet()) {
             Optional<byte[]> opened = open(key.getKey(), key.getValue());
             if (opened.isPresent()) {
-                store(key.getKey(), key.getValue().generation(), opened.get());
+                store(key.getKey(), key.getValue().generation(), key.getValue().epoch(), opened.get());
             } else {
                 locked++;
             }
@@ -118,16 +141,17 @@ final class SigningKeys {
 
     private String create(int generation) {
         String id = LinkSecret.newId();
-        store(id, generation, LinkSecret.randomBytes(KEY_BYTES));
+        store(id, generation, epochs.current(), LinkSecret.randomBytes(KEY_BYTES));
         return id;
     }
 
-    private void store(String id, int generation, byte[] key) {
+    private void store(String id, int generation, int epoch, byte[] key) {
         rows.put(
                 id,
                 new Row(
                         generation,
-                        Base64.getEncoder().encodeToString(sealer.get().seal(key, context(id)))));
+                        Base64.getEncoder().encodeToString(sealer.get().seal(key, context(id))),
+                        epoch));
     }
 
     private static String context(String id) {

@@ -103,6 +103,10 @@ final class PeerRoutes {
                                         ApiSchema.BOOLEAN,
                                         "Does not wait for the pins to move; content can be lost (Pinion)"),
                                 Parameter.query(
+                                        "keep-secrets",
+                                        ApiSchema.BOOLEAN,
+                                        "Replaces no secrets, because the peer's disks are destroyed or in safe hands (Pinion)"),
+                                Parameter.query(
                                         "progress",
                                         ApiSchema.BOOLEAN,
                                         "Reports progress about once a second instead of status 204 (Pinion)"))
@@ -127,15 +131,19 @@ final class PeerRoutes {
     private CompletionStage<Void> remove(Exchange exchange) {
         PeerId peer = member(exchange.request().variable("peer"));
         boolean force = flag(exchange, "force");
+        boolean keepSecrets = flag(exchange, "keep-secrets");
         if (flag(exchange, "progress")) {
             return Replies.lines(
-                    executors, Legacy.unwanted(exchange), removals.get().start(peer, force), PeerRoutes::progress);
+                    executors,
+                    Legacy.unwanted(exchange),
+                    removals.get().start(peer, force, keepSecrets),
+                    PeerRoutes::progress);
         }
-        if (!force) {
+        if (!force && !keepSecrets) {
             return peers.call(all -> all.remove(peer)).thenCompose(done -> Replies.empty(exchange));
         }
         // reading the cursor does the work
-        removals.get().start(peer, true).forEach(progress -> {});
+        removals.get().start(peer, force, keepSecrets).forEach(progress -> {});
         return Replies.empty(exchange);
     }
 

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,10 +33,12 @@ import org.pinion.json.model.buckets.AccessKeyInfo;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.CredentialTerms;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.access.SealedValues;
 import org.pinion.spi.access.Sealer;
 import org.pinion.spi.access.Users;
+import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -46,6 +49,8 @@ import org.pinion.toolkit.credential.CredentialKind;
 import org.pinion.toolkit.credential.CredentialOwner;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.credential.FoundCredential;
+import org.pinion.toolkit.credential.SecretEpochs;
+import org.pinion.toolkit.table.Commits;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 
@@ -70,6 +75,8 @@ public final class AccessKeys implements SealedValues {
 
     private final Credentials<Row> keys;
     private final Creators creators;
+    private final SecretEpochs epochs;
+    private final Commits commits;
     private final Part<Sealer> sealer;
     private final Part<Users> users;
     private final InstantSource clock;
@@ -95,7 +102,13 @@ public final class AccessKeys implements SealedValues {
             String tokenId,
             String name,
             List<String> revocations,
-            @DocumentField(optional = true) @Nullable Instant expires) {}
+            @DocumentField(optional = true) @Nullable Instant expires) {
+        /** As {@link Creator#and}. */
+        Parent and(Creator renewer) {
+            Creator both = new Creator(name, revocations, expires).and(renewer);
+            return new Parent(tokenId, name, both.revocations(), both.expires());
+        }
+    }
 
     /**
      * The record of a key.
@@ -104,6 +117,7 @@ public final class AccessKeys implements SealedValues {
      * @param generation see {@link Users#generation}
      * @param buckets the {@link BucketLimits}; empty for all that its user and role allow
      * @param parent null if the operator has created it
+     * @param epoch that of the secret; see {@link SecretEpochs}
      */
     record Row(
             String id,
@@ -113,7 +127,12 @@ public final class AccessKeys implements SealedValues {
             List<String> buckets,
             Instant created,
             String sealedSecret,
-            @DocumentField(optional = true) @Nullable Parent parent) {
+            @DocumentField(optional = true) @Nullable Parent parent,
+            @DocumentField(optional = true) int epoch) {
+        Row withSecret(String sealed, @Nullable Parent endsWith, int generatedIn) {
+            return new Row(id, user, generation, role, buckets, created, sealed, endsWith, generatedIn);
+        }
+
         Caller caller() {
             return new Caller(
                     user.isEmpty() ? Caller.Kind.OPERATOR : Caller.Kind.USER,
@@ -124,7 +143,7 @@ public final class AccessKeys implements SealedValues {
         }
     }
 
-    static AccessKeyInfo describe(Row row) {
+    AccessKeyInfo describe(Row row) {
         return new AccessKeyInfo(
                 row.id,
                 row.user,
@@ -132,7 +151,8 @@ public final class AccessKeys implements SealedValues {
                 row.buckets.stream().map(BucketLimits::describe).toList(),
                 row.created,
                 row.parent == null ? null : row.parent.name,
-                row.parent == null ? null : row.parent.expires);
+                row.parent == null ? null : row.parent.expires,
+                epochs.isVoid(row.epoch) ? "needs \"access-keys renew\"" : null);
     }
 
     record Key(Row row, String secret, Caller caller) {
@@ -146,6 +166,8 @@ public final class AccessKeys implements SealedValues {
         clock = executors.clock();
         keys = KIND.open(parts, executors);
         creators = new Creators(parts);
+        epochs = new SecretEpochs(parts);
+        commits = new Commits(parts);
         sealer = parts.of(Sealer.class);
         users = parts.of(Users.class);
     }
@@ -175,8 +197,35 @@ public final class AccessKeys implements SealedValues {
         }
         String id = "PK" + randomHex(ID_BYTES).toUpperCase(Locale.ROOT);
         String secret = randomHex(SECRET_BYTES);
-        Row row =
-                new Row(id, user, generation, role.text(), buckets, clock.instant(), seal(id, parent, secret), parent);
+        Row row = new Row(
+                id,
+                user,
+                generation,
+                role.text(),
+                buckets,
+                clock.instant(),
+                seal(id, parent, secret),
+                parent,
+                epochs.current());
+        return issue(row, secret);
+    }
+
+    /** Gives a new secret to a key whose secret is void. A secret that works is not replaced, because a restore would bring it back. */
+    synchronized Key renew(Row key, @Nullable Parent parent) {
+        if (!keys.isValid(key, clock.instant())) {
+            throw unknown(key.id);
+        }
+        if (keys.rows().get(key.id).filter(row -> epochs.isVoid(row.epoch)).isEmpty()) {
+            throw new HttpStatusException(
+                    409,
+                    "the secret of the access key " + key.id
+                            + " is not void; to replace it, create another key and revoke this one");
+        }
+        String secret = randomHex(SECRET_BYTES);
+        return issue(key.withSecret(seal(key.id, parent, secret), parent, epochs.current()), secret);
+    }
+
+    private Key issue(Row row, String secret) {
         keys.issue(row);
         return new Key(row, secret, keys.terms(row).attachTo(row.caller()));
     }
@@ -244,22 +293,45 @@ public final class AccessKeys implements SealedValues {
     }
 
     boolean isStillValid(Caller caller) {
-        return keys.isStillValid(caller);
+        return keys.isStillValid(caller)
+                && CredentialTerms.of(caller).orElseThrow().revocations().stream()
+                        .noneMatch(epochs::isVoid);
     }
 
     /** A valid key with its secret. One that this peer has not stored is found too. */
     Key require(String id) {
-        FoundCredential<Row> found = Optional.of(id)
+        FoundCredential<Row> found = find(id);
+        if (epochs.isVoid(found.row().epoch, found)) {
+            // Another peer may have renewed it just now.
+            commits.catchUpIfPossible();
+            found = find(id);
+        }
+        Row row = found.row();
+        if (epochs.isVoid(row.epoch, found)) {
+            throw new S3Exception(
+                    403,
+                    "InvalidAccessKeyId",
+                    "the secret of this access key is void, because a removed peer knew it; get a new one with: ipfs-cluster-ctl access-keys renew "
+                            + id);
+        }
+        String secret = secretOf(row)
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "this peer lacks the sealing secret of the access key; try again, and see its problems"));
+        Caller caller = found.authorize(row.caller(), clock.instant());
+        CredentialTerms terms = keys.terms(row);
+        List<CredentialTerms.Revocation> ends = new ArrayList<>(terms.revocations());
+        ends.add(SecretEpochs.revocation(row.epoch));
+        return new Key(row, secret, new CredentialTerms(ends, terms.expires()).attachTo(caller));
+    }
+
+    private FoundCredential<Row> find(String id) {
+        return Optional.of(id)
                 .filter(ID.asMatchPredicate())
                 .flatMap(keys::find)
                 .filter(key -> !key.isRevoked())
                 .orElseThrow(() -> new S3Exception(
                         403, "InvalidAccessKeyId", "the access key does not exist, or has been revoked"));
-        String secret = secretOf(found.row())
-                .orElseThrow(() -> new ClusterException(
-                        ErrorCode.UNAVAILABLE,
-                        "this peer lacks the sealing secret of the access key; try again, and see its problems"));
-        return new Key(found.row(), secret, found.authorize(found.row().caller(), clock.instant()));
     }
 
     /** Returns the message for the caller. */
@@ -281,18 +353,8 @@ public final class AccessKeys implements SealedValues {
         int left = 0;
         for (Row row : keys.rows().scan("").take(Integer.MAX_VALUE)) {
             Optional<String> secret = open(row);
-            secret.ifPresent(plain -> keys.rows()
-                    .put(
-                            row.id,
-                            new Row(
-                                    row.id,
-                                    row.user,
-                                    row.generation,
-                                    row.role,
-                                    row.buckets,
-                                    row.created,
-                                    seal(row.id, row.parent, plain),
-                                    row.parent)));
+            secret.ifPresent(plain ->
+                    keys.rows().put(row.id, row.withSecret(seal(row.id, row.parent, plain), row.parent, row.epoch)));
             left += secret.isEmpty() ? 1 : 0;
         }
         return left;

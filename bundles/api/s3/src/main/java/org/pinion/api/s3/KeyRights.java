@@ -111,13 +111,28 @@ record KeyRights(Caller caller) {
     /** Revokes a key, and returns the message. One that the caller does not see is not found. Blocks. */
     String revoke(AccessKeys keys, String id) {
         if (!isAdministrator()) {
-            AccessKeys.Row row = keys.get(id).filter(this::sees).orElseThrow(() -> AccessKeys.unknown(id));
-            if (!caller.role().includes(Role.OWN) && !hasCreated(row)) {
-                throw forbidden("a token with the role " + caller.role().text()
-                        + " can revoke only the keys that it has created; use one with the role own");
-            }
+            requireManaged(keys, id, "revoke");
         }
         return keys.revoke(id);
+    }
+
+    /** Gives a key a new secret. The caller learns that, so the key then ends with the caller's token too. Blocks. */
+    AccessKeys.Key renew(AccessKeys keys, String id) {
+        AccessKeys.Row row = requireManaged(keys, id, "renew");
+        if (!isAdministrator()) {
+            requireToken();
+        }
+        AccessKeys.Parent parent = row.parent();
+        return keys.renew(row, parent == null ? parent(keys) : parent.and(keys.creator(caller)));
+    }
+
+    private AccessKeys.Row requireManaged(AccessKeys keys, String id, String verb) {
+        AccessKeys.Row row = keys.get(id).filter(this::sees).orElseThrow(() -> AccessKeys.unknown(id));
+        if (!caller.role().includes(Role.OWN) && !hasCreated(row)) {
+            throw forbidden("a token with the role " + caller.role().text() + " can " + verb
+                    + " only the keys that it has created; use one with the role own");
+        }
+        return row;
     }
 
     private static ClusterException forbidden(String message) {

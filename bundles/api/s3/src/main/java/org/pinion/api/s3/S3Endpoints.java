@@ -37,6 +37,8 @@ import org.pinion.toolkit.credential.AccessKeyIssuer;
 /** The routes of the commands {@code access-keys}. {@link KeyRights} limits the users who are not administrators. */
 record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
     private static final String TAG = "S3";
+    private static final Parameter ID =
+            Parameter.path("id", ApiSchema.STRING.with("format", "access-key"), "The key's ID");
     private static final int MAX_BUCKETS = 100;
     private static final int MAX_PREFIX_BYTES = 200;
 
@@ -72,10 +74,27 @@ record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
                                 .column("USER", "user")
                                 .column("ROLE", "role")
                                 .column("BUCKETS", "buckets")
-                                .column("CREATED", "created"))
+                                .column("CREATED", "created")
+                                .column("NOTE", "note"))
                         .jsonOf((self, call) -> Cursor.of(self.keys.list())
                                 .filter(new KeyRights(call.exchange().caller())::sees)
-                                .map(AccessKeys::describe)),
+                                .map(self.keys::describe)),
+                Endpoint.post(
+                                "AccessKeyRenew",
+                                "/access-keys/{id}/renew",
+                                "Prints a new secret for an access key after the removal of a peer")
+                        .tag(TAG)
+                        .permission(Permission.READ)
+                        .callerScoped()
+                        .sensitive()
+                        .parameters(ID)
+                        .response(Documents.json(NewAccessKey.class))
+                        .command(EndpointCommand.of("access-keys renew", "id")
+                                .describedAs(
+                                        "The key keeps its ID and its rights. From then on it also ends with the token that has renewed it.")
+                                .example("{} PK0123456789ABCDEF01", "prints the variables with the new secret")
+                                .shownAs("{message}"))
+                        .jsonOf(S3Endpoints::renew),
                 Endpoint.delete(
                                 "AccessKeyRemove",
                                 "/access-keys/{id}",
@@ -83,7 +102,7 @@ record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
                         .tag(TAG)
                         .permission(Permission.READ)
                         .callerScoped()
-                        .parameters(Parameter.path("id", ApiSchema.STRING.with("format", "access-key"), "The key's ID"))
+                        .parameters(ID)
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("access-keys rm", "id")
                                 .example("{} PK0123456789ABCDEF01", "revokes the key")
@@ -93,7 +112,17 @@ record S3Endpoints(AccessKeys keys) implements AccessKeyIssuer {
     }
 
     private NewAccessKey create(EndpointCall call) {
-        Issued key = issue(call);
+        return describe(issue(call));
+    }
+
+    private NewAccessKey renew(EndpointCall call) {
+        Caller caller = call.exchange().caller();
+        AccessKeys.Key key = new KeyRights(caller).renew(keys, call.text("id"));
+        return describe(new Issued(
+                key.row().id(), key.secret(), "", keys.creator(caller).hint("This key")));
+    }
+
+    private static NewAccessKey describe(Issued key) {
         String hint = key.lifetime().isEmpty() ? null : key.lifetime();
         return new NewAccessKey(key.id(), key.secret(), key.variables(), hint, null);
     }

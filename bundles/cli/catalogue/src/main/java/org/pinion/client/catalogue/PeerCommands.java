@@ -73,14 +73,18 @@ final class PeerCommands {
                         also fails while moves are paused or outside their hours; running it again continues the drain.
 
                         The peer is then distrusted, erases its configuration and the cluster's secrets, and stops. With --force, or if \
-                        it does not confirm that, the members replace the cluster secret, the recovery secret and the certificate \
-                        authority instead, and the command says what clients have to do. Under crdt, half of the members must be reachable, rounded up and not counting \
+                        it does not confirm that, the members replace them instead, which also cuts off S3 clients, share links \
+                        and the receivers of webhooks. The command says what those have to do. Under crdt, half of the members must be reachable, rounded up and not counting \
                         that peer, or the command refuses. A peer of IPFS Cluster is only drained, and the command fails.
                         """,
                         List.of(Example.of("{} 12D3KooW…", "drains a peer and ends its membership")),
-                        List.of(Option.flag(
-                                "do not wait for the pins to move or for other members, and replace the cluster's secrets; content can be lost",
-                                "force")),
+                        List.of(
+                                Option.flag(
+                                        "do not wait for the pins to move or for other members, and replace the cluster's secrets; content can be lost",
+                                        "force"),
+                                Option.flag(
+                                        "replace no secrets, because the peer's disks are destroyed or in safe hands",
+                                        "keep-secrets")),
                         PeerCommands::remove),
                 new Command<>(
                         "config diff",
@@ -150,7 +154,7 @@ final class PeerCommands {
             return call.peers().removePeer(call.peer(peer, "parsing peer ID"), call.flag("force"));
         }
         try {
-            return run.client().removePeer(peer, call.flag("force"));
+            return run.client().removePeer(peer, call.flag("force"), call.flag("keep-secrets"));
         } catch (ApiException e) {
             throw e.code() == 400 && String.valueOf(e.getMessage()).contains("error decoding")
                     ? call.wrong(

@@ -13,7 +13,7 @@
  */
 /** The documents of the routes under {@code /buckets}, {@code /access-keys} and {@code /s3}. */
 @Export
-@Version("1.1.1")
+@Version("1.2.0")
 @NullMarked
 package org.pinion.json.model.buckets;
 

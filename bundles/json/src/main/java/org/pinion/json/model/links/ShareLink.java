@@ -14,6 +14,7 @@
 package org.pinion.json.model.links;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
@@ -34,5 +35,13 @@ public record ShareLink(
         String source,
 
         Instant created,
-        Instant expires)
-        implements Document {}
+        Instant expires,
+
+        @DocumentField(value = "What to do, if the removal of a peer has voided its URL", optional = true) @Nullable
+        String note)
+        implements Document {
+    /** A link whose URL works. */
+    public ShareLink(String id, String label, String user, Cid cid, String source, Instant created, Instant expires) {
+        this(id, label, user, cid, source, created, expires, null);
+    }
+}

@@ -13,7 +13,7 @@
  */
 /** The documents of share links. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 @NullMarked
 package org.pinion.json.model.links;
 
