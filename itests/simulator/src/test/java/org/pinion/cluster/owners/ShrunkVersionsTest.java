@@ -14,20 +14,34 @@
 package org.pinion.cluster.owners;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.number;
 
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.itests.simulator.SimulatedClient;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.simulator.SimulatedUpload;
 import org.pinion.json.model.names.PublishProgress;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.Role;
+import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.internal.VersionedAdder;
 
@@ -134,5 +148,70 @@ class ShrunkVersionsTest {
         PublishProgress last = a.operator().replace(nightly(content), 0);
         cluster.settle();
         return last;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, true", "20000, false"})
+    void aVersionOfUnknownSizeReleasesNothingUntilItsSizeIsKnown(long bytes, boolean hasShrunk) {
+        runOfSize(1, 20_000);
+        cluster.content.sizes.put(cid(2), bytes);
+        Set<Cid> unknown = new HashSet<>(Set.of(cid(2)));
+        for (SimulatedPeer peer : cluster.peers) {
+            peer.override(
+                    PinSizes.class,
+                    "sizeAtDepth",
+                    asked -> unknown.contains(((Pin) asked[0]).cid())
+                            ? OptionalLong.empty()
+                            : OptionalLong.of(cluster.content.size(((Pin) asked[0]).cid())));
+        }
+
+        List<Map<?, ?>> reports = a.operator().lines("VersionAdd", "name=nightly", "cid=" + cid(2));
+        cluster.run(Duration.ofMinutes(5));
+        assertKept(2, 1);
+        assertThat(reports.get(reports.size() - 1).toString()).contains("not known yet, so v1 stays pinned");
+
+        unknown.clear();
+        cluster.run(Duration.ofMinutes(2));
+        assertKept(hasShrunk ? new Integer[] {2, 1} : new Integer[] {2});
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSparedVersionCountsAgainstTheQuota(boolean wasPlainPin) {
+        a.operator().lines("SetQuota", "user=ada", "bytes=21000");
+        cluster.content.sizes.putAll(Map.of(cid(1), 20_000L, cid(2), 2_000L));
+        SimulatedClient ada = a.as(Caller.user("ada", Role.OWN, "token"));
+        if (wasPlainPin) {
+            ada.pin(nightly(1));
+        } else {
+            ada.replace(nightly(1), 0);
+        }
+        cluster.settle();
+
+        assertThatThrownBy(() -> ada.replace(nightly(2), 0))
+                .hasMessageContainingAll("20000 of 21000 allowed bytes", "--allow-empty");
+        cluster.settle();
+        assertKept(1);
+
+        ada.beginReplace(
+                        new SimulatedUpload(nightly(2), false),
+                        nightly(2).options(),
+                        new VersionedAdder.Options(0, true, "", null))
+                .forEach(report -> {});
+        cluster.settle();
+        assertKept(2);
+    }
+
+    @Test
+    void theSparedVersionCountsAgainstTheQuotaOfPins() {
+        a.operator().lines("SetQuota", "user=ada", "pins=1");
+        cluster.content.sizes.putAll(Map.of(cid(1), 20_000L, cid(2), 2_000L));
+        SimulatedClient ada = a.as(Caller.user("ada", Role.OWN, "token"));
+        ada.replace(nightly(1), 0);
+        cluster.settle();
+
+        assertThatThrownBy(() -> ada.replace(nightly(2), 0)).hasMessageContainingAll("quota", "--allow-empty");
+        cluster.settle();
+        assertKept(1);
     }
 }

@@ -102,6 +102,19 @@ class VersionQuotaTest extends NamesFixture {
     }
 
     @Test
+    void aSiteThatHasShrunkHasToFitBesideItsLastGoodVersion() {
+        setQuota(21_000);
+        cluster.content.sizes.putAll(Map.of(cid("one"), 20_000L, cid("two"), 2_000L));
+        user.publish("one", "keep=1");
+
+        assertThatThrownBy(() -> user.publish("two"))
+                .hasMessageContainingAll("20000 of 21000 allowed bytes", "--no-check");
+
+        user.publish("two", "no-check=true");
+        assertThat(versionsOfTheUser()).containsExactly(cid("two"));
+    }
+
+    @Test
     void aUserOverTheQuotaCanRollBackAndContentKeepsItsOwner() {
         operator.publish("one");
         user.publish("two");

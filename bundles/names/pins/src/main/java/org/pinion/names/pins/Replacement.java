@@ -32,6 +32,7 @@ import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.ReleasePlan;
+import org.pinion.names.common.store.ShrunkContent;
 import org.pinion.names.common.store.SourceSequences;
 import org.pinion.names.common.store.VersionDetails;
 import org.pinion.names.common.store.VersionHistory;
@@ -47,6 +48,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
@@ -64,6 +66,7 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
     /** How long stored content waits for an older attempt, so that two peers do not switch at the same moment. */
     private static final Duration MAX_YIELD = Duration.ofSeconds(5);
 
+    private static final String ALLOW_EMPTY = "--allow-empty";
     private static final int CONFLICT = 409;
 
     private final PinNamesModule module;
@@ -135,15 +138,35 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
                 .writtenBy(hasCaughtUp);
     }
 
-    private List<Cid> releasedBy(@Nullable Cid next, VersionHistory history) {
+    private List<Cid> releasedBy(@Nullable Cid next, VersionHistory history, VersionNotes notes) {
         int keep =
                 policy(history, PinOptions.NONE, module.store().hasCaughtUp()).keptCount();
-        boolean isIncomplete = next != null && isIncomplete(next, history);
         return Stream.concat(
-                        history.plan(null, keep, isIncomplete).released().stream()
-                                .map(NameVersion::cid),
-                        takeover.releasedBy(next, isIncomplete ? Math.max(2, keep) : keep).stream())
+                        history.plan(null, keep, notes).released().stream().map(NameVersion::cid),
+                        takeover.releasedBy(next, notes.isComplete() ? keep : Math.max(2, keep)).stream())
                 .toList();
+    }
+
+    private VersionNotes notes(Cid cid, VersionHistory history, long bytes) {
+        return new VersionNotes(bytes, isIncomplete(cid, history), null, null);
+    }
+
+    /** The notes as the switch will write them, when it has taken the plain pins over. */
+    private VersionNotes compared(Cid cid, VersionHistory history, long bytes) {
+        VersionNotes notes = notes(cid, history, bytes);
+        if (options.allowsEmpty() || isRollback()) {
+            return notes;
+        }
+        ShrunkContent sizes = module.store().sizes();
+        return takeover.pins().isEmpty()
+                ? sizes.compared(cid, notes, history.keptVersions())
+                : sizes.compared(cid, notes, takeover.pins().get(0).cid(), -1);
+    }
+
+    private void checkQuotaOfPins(Cid cid, VersionHistory history, VersionNotes notes) {
+        if (!history.kept().contains(cid) && releasedBy(cid, history, notes).isEmpty()) {
+            module.plainPins().checkOneMore(name.user());
+        }
     }
 
     /** Content that has been complete stays so, because its new version takes the place of the earlier one. */
@@ -157,7 +180,7 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
 
     /** The quota for content whose CID is not known yet. */
     Optional<VersionQuota.Budget> uploadBudget() {
-        return module.switches().quota().budget(name.user(), releasedBy(null, history()));
+        return module.switches().quota().budget(name.user(), releasedBy(null, history(), VersionNotes.NONE));
     }
 
     /** Begins to switch back to an earlier version, whose content the {@code holders} have. */
@@ -176,11 +199,9 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
         VersionHistory history = history();
         if (!options.allowsEmpty() && (isEmpty || EmptyContent.isEmpty(cid))) {
             EmptyContent.requireNothingReplaced(
-                    name.quoted(), cid, present().stream().map(Pin::cid).toList(), "--allow-empty");
+                    name.quoted(), cid, present().stream().map(Pin::cid).toList(), ALLOW_EMPTY);
         }
-        if (!history.kept().contains(cid) && releasedBy(cid, history).isEmpty()) {
-            module.plainPins().checkOneMore(name.user());
-        }
+        checkQuotaOfPins(cid, history, notes(cid, history, uploadedBytes));
         Instant now = module.now().truncatedTo(ChronoUnit.MILLIS);
         VersionPolicy policy = policy(history, content.options(), module.store().hasCaughtUp());
         PublishAttempt attempt = PublishAttempt.start(
@@ -218,7 +239,11 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
 
     @Override
     public Optional<VersionQuota.Budget> budget(VersionHistory history, PublishAttempt attempt) {
-        return module.switches().quota().budget(name.user(), releasedBy(attempt.cid(), history));
+        VersionNotes notes = compared(attempt.cid(), history, uploadedBytes).orGoodIfUnmeasured();
+        return module.switches()
+                .quota()
+                .budget(name.user(), releasedBy(attempt.cid(), history, notes))
+                .map(budget -> notes.isSuspect() ? budget.sparing(ALLOW_EMPTY) : budget);
     }
 
     @Override
@@ -272,6 +297,7 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
         boolean hasCaughtUp = module.store().catchUp();
         return module.locks().call(name.key(), () -> {
             checkMaySwitch(module.store().read(name.key()), attempt);
+            checkRoomForSpared(attempt.cid(), bytes);
             // The number is read again, because this peer may have lacked the history when the run began.
             VersionPolicy policy = policy(history(), attempt.policy().terms(), hasCaughtUp);
             List<Cid> earlier = present().stream().map(Pin::cid).distinct().toList();
@@ -281,7 +307,7 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
             NameVersion version = attempt.succeeded(sequence, origin.orElse(sequence), module.now())
                     .withPolicy(policy)
                     .withDetails(new VersionDetails(history.nextNumber(), NameOptions.OFF, copies))
-                    .withNotes(new VersionNotes(bytes, isIncomplete(attempt.cid(), history), null, null));
+                    .withNotes(notes(attempt.cid(), history, bytes));
             NameStore.Appended appended = options.allowsEmpty()
                     ? module.store().appendUnchecked(name.key(), version, attempt)
                     : module.store().append(name.key(), version, attempt);
@@ -289,6 +315,19 @@ final class Replacement implements SwitchRules, Cursor<PublishProgress> {
             released = earlier.stream().filter(cid -> !kept.contains(cid)).toList();
             return appended;
         });
+    }
+
+    /** The check at the beginning has assumed that the content has not shrunk. */
+    private void checkRoomForSpared(Cid cid, long bytes) {
+        VersionNotes notes = compared(cid, history(), bytes);
+        try {
+            if (notes.isSuspect()) {
+                checkQuotaOfPins(cid, history(), notes);
+            }
+        } catch (QuotaExceededException e) {
+            throw new HttpStatusException(
+                    e.httpStatus(), e.getMessage() + "; " + VersionQuota.sparedRemedy(ALLOW_EMPTY));
+        }
     }
 
     /** A failure here comes before the version is written, so the attempt can be given up. */

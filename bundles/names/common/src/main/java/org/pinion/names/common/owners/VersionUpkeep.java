@@ -32,7 +32,7 @@ import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 
-/** The job that settles the inherited settings of a store's names, and gives up the attempts whose peers have stopped. Any thread. */
+/** The job that settles the inherited settings and the unknown sizes of a store's names, and gives up the attempts whose peers have stopped. Any thread. */
 public final class VersionUpkeep {
     /** Also how soon a peer notices that it has become responsible for a name. */
     private static final Next RETRY = Next.after(Duration.ofSeconds(30));
@@ -73,7 +73,9 @@ public final class VersionUpkeep {
     private Next step(JobRun run, VersionHistory history) {
         String name = history.name();
         List<PublishAttempt> watched = watch(history);
-        if (history.unfinished().isEmpty() && history.unsettled().isEmpty()) {
+        if (history.unfinished().isEmpty()
+                && history.unsettled().isEmpty()
+                && history.uncompared().isEmpty()) {
             return Next.IDLE;
         }
         if (!run.isMine(name.getBytes(StandardCharsets.UTF_8))) {
@@ -86,13 +88,21 @@ public final class VersionUpkeep {
                             .filter(attempt -> !attempt.isRunning(now))
                             .forEach(attempt -> store.put(name, attempt.failed(PublishAttempt.INTERRUPTED, now))));
         }
-        if (history.unsettled().isEmpty() || !store.catchUp()) {
+        if (settling(history).isEmpty() || !store.catchUp()) {
             return watched.isEmpty() ? RETRY : SOON;
         }
-        NameChanges changes = store.change(name);
-        store.read(name).unsettled().forEach(changes::put);
-        changes.commit(RecordCommit.Durability.LOCAL);
+        settling(store.read(name)).commit(RecordCommit.Durability.LOCAL);
         return SOON;
+    }
+
+    /** The inherited settings come first, because they say how many versions stay. */
+    private NameChanges settling(VersionHistory history) {
+        if (history.unsettled().isEmpty()) {
+            return store.compareAgain(history, executors.clock().instant());
+        }
+        NameChanges changes = store.change(history.name());
+        history.unsettled().forEach(changes::put);
+        return changes;
     }
 
     /** Returns the attempts that have had their whole time by this peer's clock, because that of their own peer may be behind. */

@@ -14,6 +14,7 @@
 package org.pinion.names.common.store;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -115,6 +116,11 @@ public final class NameStore {
     /** The set of names that it holds. */
     public Namespace namespace() {
         return namespace;
+    }
+
+    /** Compares the sizes of its versions. */
+    public ShrunkContent sizes() {
+        return shrunk;
     }
 
     /** Its table. */
@@ -331,6 +337,22 @@ public final class NameStore {
         NameChanges changes = add(name);
         plan.rows(version).forEach(changes::put);
         return new Appended(version, changes.delete(attempt).commit(Durability.MAJORITY_IF_REACHABLE));
+    }
+
+    /** The changes that complete the switch to a version whose size was unknown. They are empty until both sizes are known. */
+    public NameChanges compareAgain(VersionHistory history, Instant now) {
+        NameChanges changes = change(history.name());
+        history.uncompared().ifPresent(live -> {
+            List<NameVersion> kept = history.keptVersions();
+            VersionNotes notes = shrunk.compared(live.cid(), live.notes(), kept.subList(1, kept.size()));
+            if (notes.size() != VersionNotes.Size.UNKNOWN) {
+                changes.put(live.withNotes(notes));
+                history.plan(live.cid(), live.policy().keptCount(), notes)
+                        .released()
+                        .forEach(older -> changes.put(new VersionEnd(older.id(), now, VersionEnd.Cause.REPLACED)));
+            }
+        });
+        return changes;
     }
 
     /** Records an end, also of a name that has no other record here. */

@@ -117,7 +117,7 @@ public record NameVersion(
                 source,
                 records,
                 details,
-                new VersionNotes(notes.bytes(), notes.isIncomplete(), notes.isShrunk(), now, notes.began()));
+                new VersionNotes(notes.bytes(), notes.isIncomplete(), notes.size(), now, notes.began()));
     }
 
     /** The ID of its {@linkplain #revived copy}. */

@@ -25,7 +25,7 @@ import org.pinion.spi.endpoint.HttpStatusException;
 
 /**
  * Decides which versions a switch releases. Removed versions do not count, an incomplete or shrunk version spares the newest complete one,
- * and a shrunk version also the last good one. The result is stored as a limit and as ends, so that every release derives the same versions from the rows. Immutable.
+ * and one that has or may have shrunk also the last good one. The result is stored as a limit and as ends, so that every release derives the same versions from the rows. Immutable.
  *
  * @spec bundles/names/common/README.md "Which versions stay"
  */
@@ -50,7 +50,7 @@ public final class ReleasePlan {
                 .toList();
         List<NameVersion> kept =
                 others.stream().filter(version -> !ended.contains(version.id())).toList();
-        int good = notes.isShrunk() ? lastGood(kept) : -1;
+        int good = notes.isSuspect() ? lastGood(kept) : -1;
         int complete = Math.max(good, notes.isComplete() ? -1 : newestSound(kept));
         for (int i = 0; i < kept.size(); i++) {
             boolean stays = i == good || i == complete || (i < keep - 1 && (i < MAX_BETWEEN || i > complete));
@@ -75,10 +75,10 @@ public final class ReleasePlan {
                 .orElse(-1);
     }
 
-    /** The index of the newest version that has not shrunk. Once a user has removed that, the largest takes its place. -1 if there is none. */
+    /** The index of the newest version that is known not to have shrunk. Once a user has removed that, the largest takes its place. -1 if there is none. */
     public static int lastGood(List<NameVersion> newestFirst) {
         return IntStream.range(0, newestFirst.size())
-                .filter(i -> !newestFirst.get(i).notes().isShrunk())
+                .filter(i -> !newestFirst.get(i).notes().isSuspect())
                 .findFirst()
                 .orElseGet(() -> IntStream.range(0, newestFirst.size())
                         .boxed()

@@ -14,13 +14,15 @@
 package org.pinion.names.common.store;
 
 import java.util.List;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.names.common.store.VersionNotes.Size;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.part.Part;
 
 /** Recognizes content that has a fraction of the size of the last good version, as the output of a failed command has. Any thread. */
-final class ShrunkContent {
+public final class ShrunkContent {
     /** Content has shrunk if the last good version is more than this many times as large. */
     private static final int FACTOR = 4;
 
@@ -33,28 +35,40 @@ final class ShrunkContent {
         this.sizes = sizes;
     }
 
-    /** The new version, with a mark if it has shrunk. A rollback asks for its content by name, and a follow mirrors somebody else's. */
+    /** The new version, with the result of the comparison. A rollback asks for its content by name, and a follow mirrors somebody else's. */
     NameVersion marked(NameVersion next, VersionHistory history) {
-        List<NameVersion> kept = history.keptVersions();
-        if (kept.isEmpty() || history.isFollow() || next.origin() != next.sequence()) {
-            return next;
-        }
-        NameVersion good = kept.get(ReleasePlan.lastGood(kept));
-        long bytes = next.notes().bytes();
-        long goodBytes = bytes(good);
-        return !good.cid().equals(next.cid())
-                        && bytes >= 0
-                        && goodBytes >= MIN_COMPARED_BYTES
-                        && bytes < goodBytes / FACTOR
-                ? next.withNotes(next.notes().asShrunk())
-                : next;
+        return history.isFollow() || next.origin() != next.sequence()
+                ? next
+                : next.withNotes(compared(next.cid(), next.notes(), history.keptVersions()));
     }
 
-    /** A version that was a plain pin has recorded no size. */
-    private long bytes(NameVersion version) {
+    /** The notes of new content after a comparison with the last good one of some versions, newest first. */
+    public VersionNotes compared(Cid next, VersionNotes notes, List<NameVersion> kept) {
+        if (kept.isEmpty()) {
+            return notes.withSize(notes.bytes(), Size.GOOD);
+        }
+        NameVersion good = kept.get(ReleasePlan.lastGood(kept));
+        return compared(next, notes, good.cid(), good.notes().bytes());
+    }
+
+    /** The notes of new content after a comparison with other content. A negative size is looked up. */
+    public VersionNotes compared(Cid next, VersionNotes notes, Cid good, long recordedBytes) {
+        long bytes = bytes(next, notes.bytes());
+        long goodBytes = bytes(good, recordedBytes);
+        if (good.equals(next) || (goodBytes >= 0 && goodBytes < MIN_COMPARED_BYTES)) {
+            return notes.withSize(bytes, Size.GOOD);
+        }
+        if (bytes < 0 || goodBytes < 0) {
+            return notes.withSize(bytes, Size.UNKNOWN);
+        }
+        return notes.withSize(bytes, bytes < goodBytes / FACTOR ? Size.SHRUNK : Size.GOOD);
+    }
+
+    /** The size of content: the recorded one unless that is negative, else the measured one, else -1. */
+    public long bytes(Cid cid, long recorded) {
         PinSizes measured = sizes.now();
-        return version.notes().bytes() >= 0 || measured == null
-                ? version.notes().bytes()
-                : measured.sizeAtDepth(Pin.of(version.cid(), PinOptions.NONE)).orElse(-1);
+        return recorded >= 0 || measured == null
+                ? recorded
+                : measured.sizeAtDepth(Pin.of(cid, PinOptions.NONE)).orElse(-1);
     }
 }

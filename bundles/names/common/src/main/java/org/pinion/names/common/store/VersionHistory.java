@@ -253,12 +253,13 @@ public final class VersionHistory {
     }
 
     /** What a switch releases. {@code next} is null while the new content is unknown. */
-    public ReleasePlan plan(@Nullable Cid next, int keep, boolean isIncomplete) {
-        return plan(next, keep, new VersionNotes(-1, isIncomplete, null, null));
+    public ReleasePlan plan(@Nullable Cid next, int keep, VersionNotes notes) {
+        return new ReleasePlan(latestVersions, ends.keySet(), next, keep, notes);
     }
 
-    ReleasePlan plan(@Nullable Cid next, int keep, VersionNotes notes) {
-        return new ReleasePlan(latestVersions, ends.keySet(), next, keep, notes);
+    /** The newest version, if it is kept and its size has yet to be compared with that of the last good one. */
+    public Optional<NameVersion> uncompared() {
+        return live().filter(live -> live.notes().size() == VersionNotes.Size.UNKNOWN && live.equals(versions.get(0)));
     }
 
     /** When newer versions displaced a version, or one of them got its content; empty if neither has happened. */

@@ -24,32 +24,52 @@ import org.pinion.ipld.dag.DagCbor;
  *
  * @param bytes the size of the content; negative if it is unknown
  * @param isIncomplete whether the run has left out files that it could not read
- * @param isShrunk whether it has a fraction of the size of the last good version, as the output of a failed command has
+ * @param size how it compares with the last good version
  * @param restored when a restore brought it back; null if none has
  * @param began when the command that published it began; null if that is unknown
  */
 public record VersionNotes(
         long bytes,
         boolean isIncomplete,
-        boolean isShrunk,
+        Size size,
         @Nullable Instant restored,
         @Nullable Instant began) {
 
     /** Nothing is known. */
-    public static final VersionNotes NONE = new VersionNotes(-1, false, false, null, null);
+    public static final VersionNotes NONE = new VersionNotes(-1, false, Size.GOOD, null, null);
+
+    /** How the size of a version compares with that of the last good one. */
+    public enum Size {
+        /** It is similar or larger, or does not matter. */
+        GOOD,
+        /** It is a fraction, as with the output of a failed command. */
+        SHRUNK,
+        /** One of the two sizes is not known yet. */
+        UNKNOWN
+    }
 
     /** The notes of a version before it has been compared with the earlier ones. */
     public VersionNotes(long bytes, boolean isIncomplete, @Nullable Instant restored, @Nullable Instant began) {
-        this(bytes, isIncomplete, false, restored, began);
+        this(bytes, isIncomplete, Size.GOOD, restored, began);
     }
 
-    VersionNotes asShrunk() {
-        return new VersionNotes(bytes, isIncomplete, true, restored, began);
+    VersionNotes withSize(long measured, Size compared) {
+        return new VersionNotes(measured, isIncomplete, compared, restored, began);
+    }
+
+    /** For the quota on bytes, which admits no content before its size is known, and so need not assume the worst until then. */
+    public VersionNotes orGoodIfUnmeasured() {
+        return bytes < 0 ? withSize(bytes, Size.GOOD) : this;
+    }
+
+    /** Whether the version has shrunk, or may have. */
+    public boolean isSuspect() {
+        return size != Size.GOOD;
     }
 
     /** Whether nothing is known to be wrong with the version. */
     public boolean isComplete() {
-        return !isIncomplete && !isShrunk;
+        return !isIncomplete && !isSuspect();
     }
 
     static VersionNotes decode(byte[] encoded) {
@@ -59,15 +79,15 @@ public record VersionNotes(
         return new VersionNotes(
                 RowFields.number(row, "bytes"),
                 RowFields.flag(row, "incomplete"),
-                row.containsKey("shrunk"),
+                !row.containsKey("shrunk") ? Size.GOOD : RowFields.flag(row, "shrunk") ? Size.SHRUNK : Size.UNKNOWN,
                 row.containsKey("restored") ? RowFields.time(row, "restored") : null,
                 row.containsKey("began") ? RowFields.time(row, "began") : null);
     }
 
     byte[] encode() {
         Map<String, Object> row = new HashMap<>(Map.of("bytes", bytes, "incomplete", isIncomplete));
-        if (isShrunk) {
-            row.put("shrunk", true);
+        if (isSuspect()) {
+            row.put("shrunk", size == Size.SHRUNK);
         }
         if (restored != null) {
             row.put("restored", restored.toEpochMilli());

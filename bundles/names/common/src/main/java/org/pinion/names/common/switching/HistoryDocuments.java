@@ -26,6 +26,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.model.names.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionNotes;
 
 /** Describes the history of a name. Pure. */
 public final class HistoryDocuments {
@@ -69,8 +70,8 @@ public final class HistoryDocuments {
         if (version.notes().isIncomplete()) {
             notes.add("incomplete");
         }
-        if (version.notes().isShrunk()) {
-            notes.add("shrunk");
+        if (version.notes().isSuspect()) {
+            notes.add(version.notes().size() == VersionNotes.Size.SHRUNK ? "shrunk" : "size unknown");
         }
         if (version.origin() != version.sequence()) {
             notes.add("restores " + label(history, version.origin()));

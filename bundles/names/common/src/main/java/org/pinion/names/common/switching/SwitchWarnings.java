@@ -19,6 +19,7 @@ import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.ReleasePlan;
 import org.pinion.names.common.store.VersionDetails;
 import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionNotes;
 import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.stored.StorageStatus;
@@ -27,10 +28,10 @@ import org.pinion.spi.stored.StorageStatus;
 final class SwitchWarnings {
     private SwitchWarnings() {}
 
-    /** Says which version stays, and how to go on; empty unless the new version has shrunk. */
+    /** Says which version stays, and how to go on; empty unless the new version has shrunk, or may have. */
     static String shrunk(NameVersion version, NameVersion previous, long previousBytes, VersionHistory after) {
         List<NameVersion> kept = after.keptVersions();
-        if (!version.notes().isShrunk() || kept.isEmpty()) {
+        if (!version.notes().isSuspect() || kept.isEmpty()) {
             return "";
         }
         NameVersion good = kept.get(ReleasePlan.lastGood(kept));
@@ -38,6 +39,11 @@ final class SwitchWarnings {
                 good.id().equals(previous.id()) ? previousBytes : good.notes().bytes();
         String label = after.details(good).label();
         String arguments = after.pinName(version.policy()) + " " + label;
+        if (version.notes().size() == VersionNotes.Size.UNKNOWN) {
+            return "Warning: the size of this version or of " + label + " is not known yet, so " + label
+                    + " stays pinned until it is known that the content has not shrunk. \"versions rm " + arguments
+                    + "\" releases it now.";
+        }
         return "Warning: this version has only " + version.notes().bytes() + " bytes, and " + label + " has "
                 + (goodBytes < 0 ? "many more" : goodBytes) + ", so " + label
                 + " stays pinned until a version of a similar size follows."

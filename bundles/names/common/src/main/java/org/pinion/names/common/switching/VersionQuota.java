@@ -22,6 +22,7 @@ import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionNotes;
 import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
@@ -47,8 +48,14 @@ public final class VersionQuota {
      * A user's quota as it applies to a new version.
      *
      * @param usedBytes the usage without the versions that the new one releases
+     * @param remedy how the version could fit, as the beginning of a sentence
      */
-    public record Budget(String user, long usedBytes, long allowedBytes) {
+    public record Budget(String user, long usedBytes, long allowedBytes, String remedy) {
+        /** The same budget for a version that spares the last good one, unless its command has a flag. */
+        public Budget sparing(String flag) {
+            return new Budget(user, usedBytes, allowedBytes, sparedRemedy(flag));
+        }
+
         boolean fits(long bytes) {
             return bytes <= allowedBytes - usedBytes;
         }
@@ -59,12 +66,18 @@ public final class VersionQuota {
                 throw new QuotaExceededException(
                         "the quota of " + user + " is exceeded: " + usedBytes + " of " + allowedBytes
                                 + " allowed bytes are used, and the version needs at least " + bytes
-                                + " more; keep fewer versions with --keep, or ask an administrator for a larger quota",
+                                + " more; " + remedy + ", or ask an administrator for a larger quota",
                         "bytes",
                         usedBytes,
                         allowedBytes);
             }
         }
+    }
+
+    /** The way on for a version that does not fit beside the last good one. */
+    public static String sparedRemedy(String flag) {
+        return "the last good version stays, because this one may have shrunk to a fraction of it; if that is intended, pass "
+                + flag;
     }
 
     /** For the names of one store. The stores of other namespaces are services, because their versions share the quota. */
@@ -78,10 +91,10 @@ public final class VersionQuota {
     }
 
     /** The budget for a new version of a name; empty if it has no owner, or the owner's bytes are not limited. */
-    public Optional<Budget> budget(VersionHistory history, String owner, VersionPolicy policy) {
+    public Optional<Budget> budget(VersionHistory history, String owner, VersionPolicy policy, VersionNotes notes) {
         return budget(
                 owner,
-                history.plan(null, policy.keptCount(), false).released().stream()
+                history.plan(null, policy.keptCount(), notes).released().stream()
                         .filter(version -> version.owner().equals(owner))
                         .map(NameVersion::cid)
                         .toList());
@@ -96,7 +109,11 @@ public final class VersionQuota {
             long releasedBytes = released.stream()
                     .mapToLong(cid -> sizes.get().size(cid).orElse(0))
                     .sum();
-            return new Budget(owner, Math.max(0, allowance.usedBytes() - releasedBytes), allowance.allowedBytes());
+            return new Budget(
+                    owner,
+                    Math.max(0, allowance.usedBytes() - releasedBytes),
+                    allowance.allowedBytes(),
+                    "keep fewer versions with --keep");
         });
     }
 
@@ -115,11 +132,6 @@ public final class VersionQuota {
     /** The size of content, if a holder has reported it to this peer. */
     public OptionalLong size(Cid cid) {
         return sizes.get().sizeAtDepth(Pin.of(cid, PinOptions.NONE));
-    }
-
-    /** As {@link #size}, but -1 instead of a failure if this peer measures no sizes. */
-    long sizeIfMeasured(Cid cid) {
-        return sizes.now() == null ? -1 : size(cid).orElse(-1);
     }
 
     /** What this peer has fetched of content that is not complete. */

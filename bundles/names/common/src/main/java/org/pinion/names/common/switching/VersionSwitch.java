@@ -166,7 +166,7 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
         return new Progress(copies, Optional.of(version), warning);
     }
 
-    /** Holders report a size just after their copy. Without it, content that has shrunk would release the last good version. */
+    /** Holders report a size just after their copy. Without it, the last good version stays until the upkeep knows it. */
     private long newBytes(long previousBytes) {
         long deadlineNanos = executors.nanoTime() + MAX_SIZE_WAIT.toNanos();
         long bytes = bytes(request.attempt.cid(), rules.uploadedBytes());
@@ -180,7 +180,7 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
     }
 
     private long bytes(Cid cid, long known) {
-        return known >= 0 ? known : services.quota.sizeIfMeasured(cid);
+        return services.store.sizes().bytes(cid, known);
     }
 
     /** Returns when the name can switch or a report is due. Reports are also how a dead client is noticed. */

@@ -26,6 +26,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.names.NameUpload;
 import org.pinion.names.common.store.VersionHistory;
+import org.pinion.names.common.store.VersionNotes;
 import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.names.common.switching.VersionQuota;
 import org.pinion.spi.ClusterException;
@@ -98,7 +99,7 @@ public final class NameUploadEndpoint implements EndpointProvider {
         VersionHistory history = requests.writable(call);
         requests.checkLimits(call.exchange().caller(), history.name());
         VersionPolicy policy = requests.policyWithMetadata(call, history, "");
-        LongConsumer limit = quota.budget(history, NameRequests.owner(call), policy)
+        LongConsumer limit = quota.budget(history, NameRequests.owner(call), policy, VersionNotes.NONE)
                 .<LongConsumer>map(budget -> budget::check)
                 .orElse(null);
         AddParams params = params(call, policy, history.live().isPresent());

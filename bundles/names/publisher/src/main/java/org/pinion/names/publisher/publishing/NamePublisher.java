@@ -103,7 +103,7 @@ public final class NamePublisher {
         peers.survey();
         NameStore.Appended appended = lock.call(NAMES, () -> {
             request.start().checkNotOvertaken(store.read(name), attempt.cid());
-            return append(name, attempt, policy, origin, request.options(), copies, notes);
+            return append(name, attempt, policy, origin, request.options(), copies, notes, request.inspects());
         });
         announce(
                 "name.switched",
@@ -127,14 +127,16 @@ public final class NamePublisher {
             OptionalLong origin,
             NameOptions options,
             int copies,
-            VersionNotes notes) {
+            VersionNotes notes,
+            boolean comparesSize) {
         VersionHistory history = store.read(name);
         long sequence = history.nextSequence(clock.instant(), self);
         NameVersion version = history.complete(attempt.succeeded(sequence, origin.orElse(sequence), clock.instant())
                 .withPolicy(policy)
                 .withDetails(new VersionDetails(history.nextNumber(), options, copies))
                 .withNotes(notes));
-        return store.append(name, signer.signAll(history, version), attempt);
+        NameVersion signed = signer.signAll(history, version);
+        return comparesSize ? store.append(name, signed, attempt) : store.appendUnchecked(name, signed, attempt);
     }
 
     /** Publishes the live content again with a higher sequence, which supersedes every other record of the name's keys. */
@@ -158,7 +160,8 @@ public final class NamePublisher {
                     OptionalLong.of(live.origin()),
                     details.options(),
                     details.copies(),
-                    live.notes());
+                    live.notes(),
+                    /* comparesSize= */ false);
         });
     }
 

@@ -48,7 +48,7 @@ public final class Publication implements SwitchRules {
      *
      * @param origin the origin of the version that a rollback restores; empty otherwise
      * @param holders peers that have the content already
-     * @param inspects whether faults of the site prevent the switch
+     * @param inspects whether faults of the site prevent the switch, and its size is compared with the last good version's
      */
     public record Request(
             String name,
@@ -106,7 +106,15 @@ public final class Publication implements SwitchRules {
 
     @Override
     public Optional<VersionQuota.Budget> budget(VersionHistory history, PublishAttempt attempt) {
-        return services.quota().budget(history, attempt.owner(), attempt.policy());
+        VersionNotes notes = request.inspects
+                ? services.store()
+                        .sizes()
+                        .compared(attempt.cid(), VersionNotes.NONE, history.keptVersions())
+                        .orGoodIfUnmeasured()
+                : VersionNotes.NONE;
+        return services.quota()
+                .budget(history, attempt.owner(), attempt.policy(), notes)
+                .map(budget -> notes.isSuspect() ? budget.sparing("--no-check") : budget);
     }
 
     @Override
