@@ -55,7 +55,7 @@ enum PinState {
      * The cluster's answer to "what about this pin": an error anywhere is a failure, then what is still to come, then
      * pinned. That order is IPFS Cluster's. An offline holder is a failure only if no other has the pin. Empty when no peer has it, or had to.
      *
-     * @param isStored whether the others are enough; asked only if some holder is offline, since all have the pin otherwise
+     * @param isStored whether the others are enough; asked only if some holder is offline or the pin is sharded, since all have the pin otherwise
      */
     static Optional<PinState> of(Collection<PeerPinStatus> peers, BooleanSupplier isStored) {
         boolean isAnyOffline = peers.stream().anyMatch(PeerPinStatus::isOffline);
@@ -71,11 +71,13 @@ enum PinState {
             return Optional.of(PINNING);
         }
         if (seen.stream().anyMatch(HELD::contains)) {
-            return Optional.of(
-                    !isAnyOffline || seen.contains(TrackerStatus.SHARDED) || isStored.getAsBoolean()
-                            ? PINNED
-                            : PINNING);
+            return Optional.of((!isAnyOffline && !isSharded(peers)) || isStored.getAsBoolean() ? PINNED : PINNING);
         }
         return isAnyOffline ? Optional.of(FAILED) : Optional.empty();
+    }
+
+    /** Whether the peers report the root of sharded content, which says nothing about the copies of its shards. */
+    static boolean isSharded(Collection<PeerPinStatus> peers) {
+        return peers.stream().anyMatch(peer -> peer.status() == TrackerStatus.SHARDED);
     }
 }

@@ -13,19 +13,25 @@
  */
 package org.pinion.api.pinsvcapi;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.api.common.pins.KuboReplies;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.ReplicaMover;
+import org.pinion.spi.stored.OwnTerms;
+import org.pinion.spi.stored.PinStorage;
+import org.pinion.spi.stored.StorageWatch;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.StorageRule;
 import org.pinion.toolkit.internal.StorageSurvey;
@@ -35,28 +41,35 @@ record PinStates(
         Part<Members> members,
         Part<org.pinion.spi.state.PinState> pins,
         Part<ReplicaMover> surveys,
+        Part<PinStorage> storage,
         Part<ClusterConfig> config) {
     PinStates(Parts parts) {
         this(
                 parts.of(Members.class),
                 parts.of(org.pinion.spi.state.PinState.class),
                 parts.of(ReplicaMover.class),
+                parts.of(PinStorage.class),
                 parts.of(ClusterConfig.class));
     }
 
-    /** The state by the minimum that the pin set has. It may block on the disk. */
+    /** The state by the minimum that the pin set has. It may block on the disk, and for the holders of shards. */
     Optional<PinState> of(GlobalPinInfo info) {
         return PinState.of(
                 info.peers().values(),
                 () -> pins.get()
                         .get(info.cid())
-                        .filter(pin -> isStored(info, pin))
+                        .filter(pin -> pin.type() == PinType.META
+                                ? KuboReplies.await(ofFetched(pin)) == PinState.PINNED
+                                : isStored(info, pin))
                         .isPresent());
     }
 
-    /** The state by the minimum of one request. Never blocks. */
-    Optional<PinState> of(GlobalPinInfo info, Pin requested) {
-        return PinState.of(info.peers().values(), () -> isStored(info, requested));
+    /** The state by the minimum of one request. It may block on the disk if the content is sharded. */
+    CompletionStage<PinState> of(GlobalPinInfo info, Pin requested) {
+        boolean isSharded = PinState.isSharded(info.peers().values());
+        PinState state = PinState.of(info.peers().values(), () -> isSharded || isStored(info, requested))
+                .orElse(PinState.QUEUED);
+        return isSharded && state == PinState.PINNED ? ofFetched(requested) : CompletableFuture.completedFuture(state);
     }
 
     /**
@@ -66,23 +79,35 @@ record PinStates(
     CompletionStage<PinState> ofFetched(Pin requested) {
         int own = minimum(requested);
         int wanted = own < 0 ? StorageRule.safeCopies(members.get().snapshot()) : own;
-        Pin shared = wanted > 1 ? pins.get().get(requested.cid()).orElse(null) : null;
-        int minimum = shared == null || shared.isEverywhere()
-                ? wanted
-                : Math.min(wanted, shared.options().replicationMin());
-        // The holders report on the shared pin, which says nothing about shards, or about the root of a deeper pin.
-        if (shared == null
-                || minimum <= 1
-                || shared.type() != PinType.DATA
-                || shared.maxDepth() != requested.maxDepth()) {
+        if (wanted <= 1) {
             return CompletableFuture.completedFuture(PinState.PINNED);
         }
+        Pin shared = pins.get().get(requested.cid()).orElse(null);
+        if (shared != null && shared.type() == PinType.META) {
+            return ofShards(requested, wanted);
+        }
+        // The holders report on the shared pin, and a direct one says nothing about the blocks below its root.
+        if (shared == null || (shared.maxDepth() == 0 && requested.maxDepth() != 0)) {
+            return CompletableFuture.completedFuture(PinState.PINNING);
+        }
+        int minimum = shared.isEverywhere()
+                ? wanted
+                : Math.min(wanted, shared.options().replicationMin());
         return StorageSurvey.take(
                         StorageRule.Allocation.of(shared),
                         minimum,
                         members.get().snapshot(),
                         peers -> surveys.get().survey(shared, peers))
                 .thenApply(survey -> survey.status().isStored() ? PinState.PINNED : PinState.PINNING);
+    }
+
+    /** The first status of a watch is that of the first part which is not stored. */
+    private CompletionStage<PinState> ofShards(Pin requested, int minimum) {
+        PinOptions terms = PinOptions.builder().replication(minimum, minimum).build();
+        StorageWatch watch = storage.get().watch(requested.cid(), OwnTerms.of(terms));
+        return watch.next(Duration.ZERO)
+                .whenComplete((status, failure) -> watch.close())
+                .thenApply(status -> status.isStored() ? PinState.PINNED : PinState.PINNING);
     }
 
     private boolean isStored(GlobalPinInfo info, Pin terms) {

@@ -116,15 +116,15 @@ final class RequestStatuses {
                     ? states.ofFetched(request.pin()).thenApply(state -> new Progress(request, state, ""))
                     : CompletableFuture.completedFuture(new Progress(request, PinState.PINNED, ""));
         }
-        return statuses.status(request.pin().cid()).thenApply(info -> {
-            PinState state = states.of(info, request.pin()).orElse(PinState.QUEUED);
-            String details = info.peers().values().stream()
-                    .map(PeerPinStatus::error)
-                    .filter(error -> state == PinState.FAILED && !error.isEmpty())
-                    .findFirst()
-                    .orElse("");
-            return new Progress(request, state, details);
-        });
+        return statuses.status(request.pin().cid())
+                .thenCompose(info -> states.of(info, request.pin()).thenApply(state -> {
+                    String details = info.peers().values().stream()
+                            .map(PeerPinStatus::error)
+                            .filter(error -> state == PinState.FAILED && !error.isEmpty())
+                            .findFirst()
+                            .orElse("");
+                    return new Progress(request, state, details);
+                }));
     }
 
     private Status describe(Progress progress) {

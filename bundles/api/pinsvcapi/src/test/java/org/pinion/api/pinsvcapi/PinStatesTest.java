@@ -24,18 +24,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
+import org.pinion.spi.stored.OwnTerms;
+import org.pinion.spi.stored.PinStorage;
+import org.pinion.spi.stored.StorageStatus;
+import org.pinion.spi.stored.StorageWatch;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;
@@ -55,6 +62,10 @@ class PinStatesTest {
                                 .replication(minimum, minimum < 0 ? minimum : 2)
                                 .build())
                 .withAllocations(List.of(ONLINE, OFFLINE));
+        return with(pin);
+    }
+
+    private static PinStates with(Pin pin) {
         MembershipSnapshot snapshot = fake(
                 MembershipSnapshot.class,
                 arguments ->
@@ -66,6 +77,11 @@ class PinStatesTest {
                         ReplicaMover.class,
                         arguments -> CompletableFuture.completedFuture(
                                 new CopySurvey(Map.of(ONLINE, CopyState.COMPLETE), false)))),
+                Part.of(fake(PinStorage.class, arguments -> {
+                    int required = ((OwnTerms) arguments[1]).in(pin).replicationMin();
+                    StorageStatus oneCopy = new StorageStatus(1, required, List.of(), List.of());
+                    return fake(StorageWatch.class, any -> CompletableFuture.completedFuture(oneCopy));
+                })),
                 Part.of(() -> {
                     throw new AssertionError("the request has its own minimum");
                 }));
@@ -105,5 +121,31 @@ class PinStatesTest {
                 CID, PinOptions.builder().replication(ofRequest, ofRequest).build());
 
         assertThat(withMinimum(ofSharedPin).ofFetched(requested)).isCompletedWithValue(expected);
+    }
+
+    @ParameterizedTest
+    @EnumSource(PinMode.class)
+    void aRequestWithOneCopyIsNotPinnedBesideAPinOfAnotherDepth(PinMode mode) {
+        PinOptions.Builder two = PinOptions.builder().replication(2, 2);
+        Pin requested = Pin.of(CID, two.mode(mode).build());
+        Pin shared = Pin.of(
+                        CID,
+                        two.mode(mode == PinMode.DIRECT ? PinMode.RECURSIVE : PinMode.DIRECT)
+                                .build())
+                .withAllocations(List.of(ONLINE, OFFLINE));
+
+        assertThat(with(shared).ofFetched(requested)).isCompletedWithValue(PinState.PINNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, PINNED", "2, PINNING"})
+    void shardedContentWhoseShardsHaveOneCopyIsPinnedOnlyIfThatIsItsMinimum(int minimum, PinState expected) {
+        Pin requested = Pin.of(CID, PinOptions.builder().replication(minimum, 2).build());
+        PinStates states = with(new Pin(CID, PinType.META, List.of(), 0, CID, null, requested.options()));
+        var peers = new TreeMap<>(Map.of(ONLINE, status(TrackerStatus.SHARDED, "")));
+        GlobalPinInfo info = new GlobalPinInfo(CID, "", List.of(), List.of(), null, new TreeMap<>(), peers);
+
+        assertThat(states.ofFetched(requested)).isCompletedWithValue(expected);
+        assertThat(states.of(info)).contains(expected);
     }
 }
