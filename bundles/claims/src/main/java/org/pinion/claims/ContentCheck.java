@@ -28,18 +28,22 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.owner.NotRestored;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.spi.state.PinState;
+import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.internal.MembershipSnapshot;
 import org.pinion.toolkit.internal.NewContent;
 import org.pinion.toolkit.internal.RetainedContent;
+import org.pinion.toolkit.internal.StorageRule;
 
-/** Finds out for an import whether a member has a complete copy of content, pinned or in its trash. For one thread; blocks. */
+/** Finds out for an import whether a member has a complete copy of content, pinned or in its trash, and whether that is stored. For one thread; blocks. */
 final class ContentCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(500);
@@ -49,6 +53,10 @@ final class ContentCheck {
 
     private final Parts parts;
     private final InstantSource clock;
+
+    /** What each of the contents lacks that had a copy but were not stored at the last look. */
+    private final Map<Cid, String> shortfalls = new HashMap<>();
+
     private int idlePolls;
 
     /** What the members have of a CID. */
@@ -78,36 +86,47 @@ final class ContentCheck {
         return parts.of(PinState.class).get().get(cid);
     }
 
-    /** As {@link #findSettled}, but it waits for pending copies as long as some of them are completed. */
+    /** Why content of the last claims that has a complete copy is not stored; empty if it is. */
+    Optional<String> shortfall(Cid cid) {
+        return Optional.ofNullable(shortfalls.get(cid));
+    }
+
+    /** As {@link #findSettled}, but it waits for the first and the further copies as long as some of them are completed. */
     Map<Cid, Found> await(List<Claim> claims) {
         Map<Cid, Found> found = findSettled(claims);
-        List<Cid> pending = pending(found);
+        List<Claim> pending = pending(claims, found);
         while (!pending.isEmpty() && idlePolls < PATIENT_POLLS) {
             Waits.pause(POLL, new CompletableFuture<>());
-            Map<Cid, Found> again = find(pending);
-            idlePolls = again.containsValue(Found.COMPLETE) ? 0 : idlePolls + 1;
-            found.putAll(again);
-            pending = pending(again);
+            Map<Cid, Found> before = Map.copyOf(found);
+            found.putAll(find(pending));
+            List<Claim> left = pending(pending, found);
+            idlePolls = left.size() < pending.size() || !found.equals(before) ? 0 : idlePolls + 1;
+            pending = left;
         }
         return found;
     }
 
-    private static List<Cid> pending(Map<Cid, Found> found) {
-        return found.keySet().stream()
-                .filter(cid -> found.get(cid) == Found.PENDING)
+    /** Only a pin gets further copies. */
+    private List<Claim> pending(List<Claim> claims, Map<Cid, Found> found) {
+        return claims.stream()
+                .filter(claim -> found.get(claim.cid()) == Found.PENDING
+                        || (shortfalls.containsKey(claim.cid())
+                                && pinOf(claim.cid()).isPresent()))
                 .toList();
     }
 
     /** What the members have of the content of claims, after a moment for that of writes which have no pin yet. */
     Map<Cid, Found> findSettled(List<Claim> claims) {
-        List<Cid> cids = claims.stream().map(Claim::cid).distinct().toList();
+        shortfalls.clear();
         return NewContent.await(
                 clock,
-                () -> find(cids),
+                () -> find(claims),
                 found -> claims.stream().filter(claim -> found.get(claim.cid()) != Found.COMPLETE));
     }
 
-    private Map<Cid, Found> find(List<Cid> cids) {
+    private Map<Cid, Found> find(List<Claim> claims) {
+        List<Cid> cids = claims.stream().map(Claim::cid).distinct().toList();
+        cids.forEach(shortfalls::remove);
         // The pin set comes first, because a pin that is released in between moves from there to the trash.
         Map<Cid, Found> found =
                 survey(cids.stream().flatMap(cid -> pinOf(cid).stream()).toList());
@@ -116,9 +135,15 @@ final class ContentCheck {
         RetainedContent trash = parts.of(RetainedContent.class).now();
         RetainedContent.Copies retained =
                 trash == null || open.isEmpty() ? new RetainedContent.Copies(Map.of(), false) : trash.find(open);
-        for (Cid cid : open) {
-            if (retained.holders().containsKey(cid)) {
+        for (Claim claim :
+                claims.stream().filter(one -> open.contains(one.cid())).toList()) {
+            Cid cid = claim.cid();
+            List<PeerId> holders = retained.holders().get(cid);
+            if (holders != null) {
                 found.put(cid, Found.COMPLETE);
+                int minimum = claim.owner().terms().replicationMin();
+                int required = minimum > 0 ? minimum : StorageRule.safeCopies(members());
+                noteShortfall(cid, new StorageStatus(holders.size(), required, List.of(), List.of()));
             } else {
                 found.putIfAbsent(cid, retained.isComplete() ? Found.GONE : Found.UNKNOWN);
             }
@@ -126,8 +151,19 @@ final class ContentCheck {
         return found;
     }
 
+    private void noteShortfall(Cid cid, StorageStatus copies) {
+        if (!copies.isStored()) {
+            shortfalls.put(cid, NotRestored.lacksCopies(copies));
+        }
+    }
+
+    private MembershipSnapshot members() {
+        return parts.of(Members.class).get().snapshot();
+    }
+
     private Map<Cid, Found> survey(List<Pin> pins) {
-        List<PeerId> members = parts.of(Members.class).get().snapshot().peers().stream()
+        MembershipSnapshot snapshot = members();
+        List<PeerId> members = snapshot.peers().stream()
                 .filter(MemberState::mayHoldContent)
                 .map(MemberState::peer)
                 .toList();
@@ -135,7 +171,7 @@ final class ContentCheck {
         List<ReplicaMover.Question> questions = new ArrayList<>();
         for (Pin pin : pins) {
             if (pin.type() == PinType.META) {
-                // Its shards are pins of their own, whose status shows what they lack.
+                // Its shards are pins of their own, for which the import of the pins waits.
                 found.put(pin.cid(), Found.COMPLETE);
             } else if (pin.maxDepth() != 0) {
                 questions.add(new ReplicaMover.Question(pin, pin.isEverywhere() ? members : pin.allocations()));
@@ -144,12 +180,19 @@ final class ContentCheck {
         List<CompletionStage<CopySurvey>> surveys =
                 parts.of(ReplicaMover.class).get().surveyAll(questions);
         for (int i = 0; i < questions.size(); i++) {
-            Cid cid = questions.get(i).pin().cid();
-            found.put(
-                    cid,
-                    sum(Waits.await(surveys.get(i), TIMEOUT, "asking for the copies of " + cid)
-                            .states()
-                            .values()));
+            Pin pin = questions.get(i).pin();
+            CopySurvey copies = Waits.await(surveys.get(i), TIMEOUT, "asking for the copies of " + pin.cid());
+            Found sum = sum(copies.states().values());
+            found.put(pin.cid(), sum);
+            if (sum == Found.COMPLETE) {
+                noteShortfall(
+                        pin.cid(),
+                        StorageRule.statusNow(
+                                StorageRule.Allocation.of(pin),
+                                pin.options().replicationMin(),
+                                snapshot,
+                                copies::state));
+            }
         }
         return found;
     }

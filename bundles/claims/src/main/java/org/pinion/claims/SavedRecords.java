@@ -91,6 +91,7 @@ final class SavedRecords {
                 ledger.records().find(claim.cid(), claim.id().id()).filter(one -> !one.isLive());
         String obstacle = saved.obstacle().isEmpty() ? lack(claim, found, ended.isPresent()) : saved.obstacle();
         long place = hash(saved.place());
+        long earlier = named.size() + unnamed;
         if (saved.need() == BackupRules.Need.NONE) {
             ended.ifPresent(any -> leftOut.add(place));
             if (found == ContentCheck.Found.GONE) {
@@ -108,6 +109,10 @@ final class SavedRecords {
         } else if (!obstacle.isEmpty()) {
             leftOut.add(place);
             name(claim, obstacle);
+        }
+        // The last copy must be able to return, so too few of them are reported and refuse nothing.
+        if (!isDryRun && named.size() + unnamed == earlier) {
+            content.shortfall(claim.cid()).ifPresent(reason -> name(claim, reason));
         }
     }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.buckets.api.Precondition;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
@@ -219,5 +220,46 @@ class BucketImportTest {
         buckets.cluster.run(Duration.ofMinutes(30));
 
         assertThat(restore(backup, true, true)).singleElement().asString().startsWith("photos/a: it is listed, but");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CRDT,false", "CRDT,true", "RAFT,false", "RAFT,true"})
+    void aKeyWithOneCopyReturnsAndIsNamedUntilItHasTwo(SimulatedCluster.Mode mode, boolean withRecords)
+            throws IOException {
+        start(mode);
+        SimulatedBackup backup = deleteAllButOneCopy(Duration.ofMinutes(5));
+
+        assertThat(backup.restore(buckets.cluster.peer(1), withRecords, false))
+                .singleElement()
+                .asString()
+                .contains("photos", "1 of 2 required copies", "repeat the import");
+        assertThat(read("a")).containsExactly(1);
+        assertThat(backup.restore(buckets.cluster.peer(1), withRecords, false)).hasSize(1);
+
+        buckets.cluster.run(Duration.ofMinutes(10));
+        assertThat(restore(backup, withRecords, false)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anImportWaitsForTheSecondCopy(boolean withRecords) throws IOException {
+        start(SimulatedCluster.Mode.CRDT);
+        SimulatedBackup backup = deleteAllButOneCopy(Duration.ofSeconds(8));
+
+        assertThat(backup.restore(buckets.cluster.peer(1), withRecords, false)).isEmpty();
+
+        assertThat(buckets.cluster.content.holders(content(1).cid())).hasSizeGreaterThan(1);
+    }
+
+    private SimulatedBackup deleteAllButOneCopy(Duration fetchTime) {
+        buckets.upload(0, "a", 1);
+        SimulatedBackup backup = export();
+        delete("a");
+        for (SimulatedPeer peer : buckets.cluster.peers.subList(1, 3)) {
+            peer.node.pins.clear();
+            peer.node.copies.clear();
+            peer.node.fetchTime = fetchTime;
+        }
+        return backup;
     }
 }

@@ -49,6 +49,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinFile;
 import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinText;
+import org.pinion.spi.stored.PinStorage;
 import org.pinion.toolkit.internal.ClusterPrivacy;
 import org.pinion.toolkit.table.Commits;
 
@@ -70,6 +71,7 @@ final class PinsetImporter implements PinsetImport {
     private final Part<ClusterPrivacy> privacy;
     private final AgreedClock clock;
     private final Commits commits;
+    private final Part<PinStorage> storage;
     private final ShardedPins shards;
     private final Callable<?> backup;
 
@@ -82,6 +84,7 @@ final class PinsetImporter implements PinsetImport {
         privacy = peer.part(ClusterPrivacy.class);
         clock = new AgreedClock(peer);
         commits = new Commits(peer.parts());
+        storage = peer.part(PinStorage.class);
         shards = pinning.shards();
         this.backup = backup;
     }
@@ -109,6 +112,7 @@ final class PinsetImporter implements PinsetImport {
 
         private final List<NotRestored> notRestored = new ArrayList<>();
 
+        private final ImportedCopies copies = new ImportedCopies(executors, state, storage, notRestored::add);
         private boolean removing;
         private boolean done;
         private long added;
@@ -140,6 +144,7 @@ final class PinsetImporter implements PinsetImport {
                     }
                 }
                 finish();
+                copies.awaitAll();
                 if (wishes.replace() && !removing) {
                     // Removal comes last, so that nothing is removed if the new pins could not be written.
                     removing = true;
@@ -270,13 +275,18 @@ final class PinsetImporter implements PinsetImport {
             notRestored.addAll(plan.missing());
             if (plan.isNew()) {
                 added++;
-            } else if (!plan.changes()) {
-                unchanged++;
-                return;
-            } else {
+            } else if (plan.changes()) {
                 changed++;
+            } else {
+                unchanged++;
             }
-            write(plan.write(), plan.moves() ? MOVES_AT_ONCE : AT_ONCE);
+            if (plan.isNew() || plan.changes()) {
+                write(plan.write(), plan.moves() ? MOVES_AT_ONCE : AT_ONCE);
+            }
+            if (!wishes.dryRun() && plan.missing().isEmpty() && copies.add(pin)) {
+                finish();
+                copies.awaitAll();
+            }
         }
 
         private void write(Supplier<CompletionStage<?>> change, int atOnce) {

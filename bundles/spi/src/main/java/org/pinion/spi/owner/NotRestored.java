@@ -13,14 +13,23 @@
  */
 package org.pinion.spi.owner;
 
+import org.pinion.spi.stored.StorageStatus;
+
 /**
- * Something in a backup that an import has not brought back.
+ * Something in a backup that an import has not brought back, or not with its minimum of copies.
  *
  * @param label what its user calls it, such as {@code photos/a.txt}
  * @param reason a clause that says why
  * @param isUpToRecords whether an import of the backup's cluster records decides it again, and then reports it itself
  */
 public record NotRestored(String label, String reason, boolean isUpToRecords) {
+    /** The reason for content that has returned, and is not stored yet. */
+    public static String lacksCopies(StorageStatus copies) {
+        return "it is listed, but has only " + copies.complete() + " of " + copies.required()
+                + " required copies; the members make the others when they can, so start those that are offline,"
+                + " and repeat the import until it succeeds";
+    }
+
     @Override
     public String toString() {
         return label + ": " + reason;
