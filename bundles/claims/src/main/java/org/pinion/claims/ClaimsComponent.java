@@ -26,6 +26,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.ClaimHistory;
+import org.pinion.toolkit.internal.EndedOwners;
 import org.pinion.toolkit.internal.TrashReach;
 import org.pinion.toolkit.internal.UserTrash;
 
@@ -54,6 +55,7 @@ public final class ClaimsComponent {
         kindsChanged();
         parts.provide(Claims.class, ledger);
         parts.provide(ClaimHistory.class, new LedgerHistory(ledger, parts));
+        parts.provide(EndedOwners.class, ledger);
         parts.provide(UsageSource.class, ledger);
         parts.provide(UserTrash.class, ledger.trash());
     }

@@ -30,6 +30,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
@@ -38,12 +39,13 @@ import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.ClaimSelector;
 import org.pinion.toolkit.claim.Claims;
+import org.pinion.toolkit.internal.EndedOwners;
 import org.pinion.toolkit.internal.TrashReach;
 import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.table.Commit;
 
 /** The claims of all kinds that are registered on this peer. Thread-safe. */
-final class Ledger implements Claims, UsageSource, TrashReach {
+final class Ledger implements Claims, UsageSource, TrashReach, EndedOwners {
     private final Parts parts;
     private final Map<String, KindLedger> kinds = new ConcurrentSkipListMap<>();
 
@@ -150,6 +152,23 @@ final class Ledger implements Claims, UsageSource, TrashReach {
         }
         EndIndex index = ledger.index();
         return index.claims(index.matching(selector));
+    }
+
+    @Override
+    public Optional<PinOwner> find(Cid cid) {
+        return kinds().stream()
+                .filter(kind ->
+                        !kind.rules().traits().isPin() && kind.rules().undo().isPresent() && kind.hasRecords())
+                .flatMap(kind -> {
+                    EndIndex index = kind.index();
+                    return index
+                            .claims(index.withCid(cid).filter(EndIndex.Entry::listed))
+                            .filter(claim -> !kind.erasures().covers(claim))
+                            .take(1)
+                            .stream();
+                })
+                .map(Claim::owner)
+                .findFirst();
     }
 
     @Override

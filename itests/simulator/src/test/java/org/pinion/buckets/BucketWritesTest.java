@@ -254,6 +254,32 @@ class BucketWritesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"CRDT,true,1", "RAFT,true,1", "CRDT,true,70", "CRDT,false,1", "RAFT,false,1"})
+    void anObjectThatIsDeletedBeforeItsLostPinIsWrittenReachesTheTrash(Mode mode, boolean crashes, int minutes) {
+        start(mode, 3);
+        cluster.peer(0).operator().lines("SetPolicy", "key=maintenance.trash.retention", "value=24h");
+        cluster.settle();
+        cluster.peer(0).beforePinWrite.add(() -> {
+            throw new ClusterException(ErrorCode.STORAGE, "disk full");
+        });
+        buckets.upload(0, "a", 1);
+        if (crashes) {
+            cluster.peer(0).beforePinWrite.clear();
+            buckets.restart(0);
+        }
+        cluster.run(Duration.ofSeconds(5));
+        buckets.open(1).remove(List.of("a"));
+
+        cluster.run(Duration.ofMinutes(minutes));
+        collectGarbage();
+        assertThat(buckets.pins()).isEmpty();
+        assertNoReceipts();
+
+        BucketCluster.restore(cluster.peer(1).operator(), "pin=photos/a");
+        assertThat(buckets.read(1, "a")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
     @EnumSource(Mode.class)
     void theReceiptsOutlastAFailedWriteOfThePin(Mode mode) {
         start(mode, 3);

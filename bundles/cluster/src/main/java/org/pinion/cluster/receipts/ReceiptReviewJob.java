@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,11 +62,15 @@ final class ReceiptReviewJob implements ProblemSource {
     /** How soon the hour of a receipt begins to count, if no other receipt causes a step. */
     private static final Duration NOTICE = Duration.ofSeconds(10);
 
+    /** No write takes this long from its store to its pin, unless its writer is lost or has to wait. */
+    private static final Duration OVERDUE = Duration.ofSeconds(10);
+
     private static final int MAX_STEP = 2048;
 
     private final Executors executors;
     private final Part<NodeReceipts> node;
     private final ReleaseCheck check;
+    private final MissedPins missed;
     private final Job job;
     private final ReceiptProofs proofs;
     private final AtomicBoolean hasNews = new AtomicBoolean();
@@ -82,6 +87,7 @@ final class ReceiptReviewJob implements ProblemSource {
         executors = local.executors();
         node = local.part(NodeReceipts.class);
         check = new ReleaseCheck(local);
+        missed = new MissedPins(local);
         job = local.job("receipts.review", JobScope.EVERY_PEER).debounce(BATCH).build(run -> review());
         proofs = new ReceiptProofs(local, timers, job::wake);
     }
@@ -126,6 +132,7 @@ final class ReceiptReviewJob implements ProblemSource {
         }
         gone.removeAll(receipts.keySet());
         gone.forEach(writers::remove);
+        missed.retain(receipts.keySet());
         Map<Receipt, State> due = due(receipts);
         if (current != null && !due.isEmpty()) {
             release(current, due);
@@ -144,8 +151,10 @@ final class ReceiptReviewJob implements ProblemSource {
     }
 
     private void release(NodeReceipts current, Map<Receipt, State> due) {
-        Map<Receipt, String> obstacles = new HashMap<>(check.catchUp(due));
         Map<Receipt, State> candidates = new LinkedHashMap<>(due);
+        Map<Receipt, String> obstacles = trashEnded(current, candidates);
+        candidates.keySet().removeAll(obstacles.keySet());
+        obstacles.putAll(check.catchUp(candidates));
         candidates.keySet().removeAll(obstacles.keySet());
         proofs.setUnderReview(candidates.keySet().stream().map(Receipt::root).collect(Collectors.toSet()));
         try {
@@ -160,6 +169,34 @@ final class ReceiptReviewJob implements ProblemSource {
         obstacles.forEach(this::postpone);
     }
 
+    /** Removes the receipts from the due ones that may not be released yet, and returns why others have to stay. */
+    private Map<Receipt, String> trashEnded(NodeReceipts current, Map<Receipt, State> due) {
+        // A committed write normally has its pin, so it is doubtful only once it has had to wait.
+        List<Receipt> doubtful = due.keySet().stream()
+                .filter(receipt -> due.get(receipt) != State.SETTLED && !missed.hadPin(receipt))
+                .filter(receipt -> due.get(receipt) == State.OPEN
+                        || !Objects.requireNonNull(seen.get(receipt)).obstacle.isEmpty())
+                .toList();
+        Map<Receipt, String> obstacles = missed.trashEnded(doubtful);
+        Map<Receipt, State> over = doubtful.stream()
+                .filter(receipt -> obstacles.containsKey(receipt) && missed.hadPin(receipt))
+                .collect(Collectors.toMap(receipt -> receipt, receipt -> State.SETTLED));
+        if (!over.isEmpty()) {
+            current.settle(over);
+        }
+        long now = executors.nanoTime();
+        for (Receipt receipt : List.copyOf(due.keySet())) {
+            Seen one = Objects.requireNonNull(seen.get(receipt));
+            if (one.eligibleNanos - now > 0 && !over.containsKey(receipt)) {
+                long next = missed.hadPin(receipt) ? one.eligibleNanos : now + OVERDUE.toNanos();
+                seen.put(receipt, new Seen(one.state, one.eligibleNanos, next, ""));
+                due.remove(receipt);
+                obstacles.remove(receipt);
+            }
+        }
+        return obstacles;
+    }
+
     private Map<Receipt, State> due(Map<Receipt, State> receipts) {
         long now = executors.nanoTime();
         seen.keySet().retainAll(receipts.keySet());
@@ -168,7 +205,7 @@ final class ReceiptReviewJob implements ProblemSource {
             Seen one = seen.get(receipt);
             if (one == null || one.state != state) {
                 long eligible = state == State.OPEN ? now + ABANDONED.toNanos() : now;
-                one = new Seen(state, eligible, eligible, "");
+                one = new Seen(state, eligible, state == State.OPEN ? now + OVERDUE.toNanos() : now, "");
                 seen.put(receipt, one);
             }
             if (now - one.dueNanos >= 0 && due.size() < MAX_STEP) {

@@ -25,6 +25,7 @@ import org.pinion.spi.stored.PinStorage;
 import org.pinion.toolkit.internal.ContentWrites;
 import org.pinion.toolkit.internal.CopyStore;
 import org.pinion.toolkit.internal.Members;
+import org.pinion.toolkit.query.Queries;
 
 /** Offers {@link ContentWrite} to the adder and to the APIs. Thread-safe. */
 public final class WriteService implements ContentWrites, ContentCommitter {
@@ -40,6 +41,8 @@ public final class WriteService implements ContentWrites, ContentCommitter {
                 peer.part(PinStorage.class),
                 pins,
                 new PendingWrites(peer));
+        EndedWrites ended = new EndedWrites(peer, services);
+        new Queries(peer.parts()).answer(EndedWrites.TRASH, (holder, roots) -> ended.trash(roots));
     }
 
     @Override
