@@ -80,7 +80,11 @@ public record StorageStatus(int complete, int required, List<MissingCopy> missin
         if (isStored() || missing.isEmpty()) {
             return copies;
         }
-        String advice = isLimitedToOneCopy() ? "; to accept one copy, use --min-copies 1 --max-copies 3" : "";
+        // Every command that waits shows this, also one without those options.
+        String advice = isLimitedToOneCopy()
+                ? "; start another member or free its space, or accept one copy by giving --min-copies 1 --max-copies 3"
+                        + " to \"add\", \"pin add\", \"pin set\", \"publish\" or \"buckets set\""
+                : "";
         return missing.stream()
                 .map(copy -> copy.name() + " (" + copy.reason() + ")")
                 .collect(Collectors.joining(", ", copies + "; waiting for ", advice));

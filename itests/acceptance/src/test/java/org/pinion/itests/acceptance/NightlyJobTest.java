@@ -54,10 +54,6 @@ class NightlyJobTest {
             case WITH_USERS -> shared.withUsers();
         };
         first = cluster.peer(0);
-        if (kind == SharedClusters.Kind.WITH_USERS) {
-            // A run needs both members online, and on a busy machine the tests' short pings expire now and then.
-            ContentCluster.of(cluster, folder).reconfigure(ForwardingScenario::keepMetrics);
-        }
     }
 
     private String data(String text) throws IOException {

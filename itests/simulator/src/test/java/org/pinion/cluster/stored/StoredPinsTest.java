@@ -48,6 +48,7 @@ import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
+import org.pinion.toolkit.internal.Members;
 
 class StoredPinsTest {
     private static final Cid CID = TrackerFakes.cid(1);
@@ -224,10 +225,29 @@ class StoredPinsTest {
 
         assertThatThrownBy(() -> storedWithin(2))
                 .hasMessageContainingAll(
-                        "is not stored: ", "of 2 required", "peer1 (offline)", "--min-copies 1 --max-copies 3");
+                        "is not stored: ",
+                        "of 2 required",
+                        "peer1 (offline)",
+                        "start another member",
+                        "--min-copies 1 --max-copies 3 to \"add\"");
 
         peer(0).operator().pin(pin(1, 3));
         assertThat(storedWithin(2).isStored()).isTrue();
+    }
+
+    @Test
+    void aWaitForTwoCopiesOutlastsALatePing() {
+        start(Mode.CRDT, 2, 0);
+        cluster.partition(0);
+        cluster.runUntil(
+                Duration.ofMinutes(1),
+                () -> !peer(0).get(Members.class).snapshot().of(peer(1).id).online());
+        peer(0).operator().pin(pin(-1, -1));
+
+        CompletableFuture<StorageStatus> wait = stillWaitingAfter(2);
+        cluster.partition();
+
+        assertThat(await(wait)).hasToString("2 of 2 required copies");
     }
 
     @Test
