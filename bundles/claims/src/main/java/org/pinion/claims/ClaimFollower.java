@@ -111,6 +111,9 @@ final class ClaimFollower {
         WriteBatch batch = ClaimTasks.newBatch();
         Set<Cid> reviewed = new HashSet<>();
         applyErasures(page);
+        page.records().stream()
+                .filter(change -> keyOf(change.table(), change.key()).isPresent())
+                .forEach(change -> ledger.records().endTimeIn(change.key()).ifPresent(ledger.horizon()::arrived));
         keysIn(page).forEach(key -> reviewed.addAll(tasks.checkKey(batch, key, failures)));
         page.pins().stream()
                 .filter(cid -> reviewed.add(cid) && tasks.concerns(cid))

@@ -113,8 +113,8 @@ final class ClaimReview {
     }
 
     Next step(JobRun run, boolean hasRecords) {
-        horizon.update();
         boolean hasMore = follower.advance(run::partlyFailed);
+        horizon.update();
         try {
             hasMore |= retireOldEntries();
             hasMore |= work(run);

@@ -167,7 +167,11 @@ final class ClaimTasks {
     private List<Cid> check(
             WriteBatch batch, String key, ClaimRecords.Group group, Consumer<RuntimeException> failures) {
         // The index also says when an end reaches the retention.
-        group.claims().stream().filter(claim -> !claim.isLive()).forEach(claim -> index.add(batch, claim));
+        for (Claim claim : group.claims()) {
+            if (!claim.isLive() && index.add(batch, claim) && claim.type() != Claim.Type.INTERNAL) {
+                horizon.arrived(claim.endedAt());
+            }
+        }
         expiry.index(batch, key, group.claims());
         ledger.trash().update(ledger, group.claims());
         Instant due = group.pruneAt();

@@ -14,6 +14,7 @@
 package org.pinion.claims;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,11 +46,13 @@ final class ClockHistory {
     /** From the uptime {@code from} until the next stretch, the clock has shown the uptime plus {@code offset}. Both are in milliseconds. */
     record Stretch(long from, long offset) {}
 
-    record Saved(long uptime, List<Stretch> stretches) {}
+    /** {@code late} has the uptime at which an end has arrived, and what its writer's clock had shown, less that uptime. */
+    record Saved(long uptime, List<Stretch> stretches, List<Stretch> late) {}
 
     private final Executors executors;
     private final Part<Datastore> store;
     private final List<Stretch> stretches;
+    private final List<Stretch> late;
     private final long openedNanos;
     private final long openedUptime;
     private long savedUptime;
@@ -60,13 +63,14 @@ final class ClockHistory {
         store = parts.of(Datastore.class);
         Saved saved = read(store.get());
         stretches = new ArrayList<>(saved.stretches);
+        late = new ArrayList<>(saved.late);
         openedNanos = executors.nanoTime();
         openedUptime = saved.uptime;
         savedUptime = saved.uptime;
     }
 
     private static Saved read(Datastore store) {
-        Saved none = new Saved(0, List.of());
+        Saved none = new Saved(0, List.of(), List.of());
         try {
             return ROW.getOr(store, none);
         } catch (CorruptDataException damaged) {
@@ -82,15 +86,19 @@ final class ClockHistory {
             stretches.add(new Stretch(uptime, offset));
             hasNewStretch = true;
         }
-        if (stretches.size() > MAX_STRETCHES) {
-            // The smaller offset makes the trash reach further back.
-            Stretch oldest = stretches.remove(0);
-            stretches.set(0, new Stretch(oldest.from, Math.min(oldest.offset, stretches.get(0).offset)));
-        }
+        limit(stretches);
         return uptime;
     }
 
-    /** As {@link org.pinion.toolkit.internal.TrashReach#span}. The first stretch also stands for the time before it. */
+    private static void limit(List<Stretch> list) {
+        if (list.size() > MAX_STRETCHES) {
+            // The smaller offset makes the trash reach further back.
+            Stretch oldest = list.remove(0);
+            list.set(0, new Stretch(list.get(0).from, Math.min(oldest.offset, list.get(0).offset)));
+        }
+    }
+
+    /** Goes back to before any time that this clock has shown during a length of uptime. The first stretch also stands for the time before it. */
     synchronized Duration span(Duration length) {
         long uptime = sample();
         int index = stretches.size() - 1;
@@ -102,6 +110,29 @@ final class ClockHistory {
         return length.plusMillis(current - lowest);
     }
 
+    /** Notes the time of an end that has just arrived. It is long ago if its writer's clock was behind, or its writer was cut off. */
+    synchronized void arrived(Instant ended) {
+        long uptime = sample();
+        if (ended.toEpochMilli() < executors.clock().millis() - TOLERANCE_MILLIS) {
+            long offset = ended.toEpochMilli() - uptime;
+            late.removeIf(earlier -> earlier.offset >= offset);
+            late.add(new Stretch(uptime, offset));
+            limit(late);
+            hasNewStretch = true;
+        }
+    }
+
+    /** As {@link #span}, and also back to before every end that has {@link #arrived} during that length of uptime. */
+    synchronized Duration spanOfArrivals(Duration length) {
+        Duration own = span(length);
+        long uptime = sample();
+        long current = stretches.get(stretches.size() - 1).offset;
+        return Duration.ofMillis(late.stream()
+                .filter(arrival -> arrival.from > uptime - length.toMillis())
+                .mapToLong(arrival -> length.toMillis() + current - arrival.offset)
+                .reduce(own.toMillis(), Math::max));
+    }
+
     /** Saves the history if it is due, without what is older than a length of uptime. Uptime that a crash loses counts as downtime. */
     void save(Duration length) {
         Datastore disk = store.get();
@@ -111,7 +142,9 @@ final class ClockHistory {
                 while (stretches.size() > 1 && stretches.get(1).from <= uptime - length.toMillis()) {
                     stretches.remove(0);
                 }
-                disk.write(ClaimTasks.newBatch().put(ROW, new Saved(uptime, stretches)), Datastore.Durability.LATER);
+                late.removeIf(arrival -> arrival.from <= uptime - length.toMillis());
+                disk.write(
+                        ClaimTasks.newBatch().put(ROW, new Saved(uptime, stretches, late)), Datastore.Durability.LATER);
                 savedUptime = uptime;
                 hasNewStretch = false;
             }

@@ -108,7 +108,20 @@ final class EndHorizon implements TrashReach {
 
     @Override
     public Duration span(Duration uptime) {
-        return clock.span(uptime);
+        return clock.spanOfArrivals(uptime);
+    }
+
+    /** As {@link #reach}, but by this peer's clock alone, so that a late end does not prolong the charges for all other ends. */
+    Duration chargedReach() {
+        return clock.span(retention(Duration.ZERO));
+    }
+
+    /** Keeps an end that this peer has just learnt of for a whole retention, whatever time its writer has given it. */
+    void arrived(Instant ended) {
+        // An end without a time stands for a record that is missing.
+        if (!ended.equals(Instant.EPOCH)) {
+            clock.arrived(ended);
+        }
     }
 
     /** Claims that ended before this time may be pruned. */

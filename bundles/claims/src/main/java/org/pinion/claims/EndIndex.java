@@ -17,9 +17,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BoundedMap;
 import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -47,6 +50,7 @@ import org.pinion.toolkit.claim.ClaimSelector;
 final class EndIndex {
     private static final int FIRST_PAGE = 8;
     private static final int PAGE = 256;
+    private static final int CACHED_GROUPS = 32;
     private static final int DIGEST_BYTES = 8;
     private static final String END_OF_TEXT = "\0";
     private static final ColumnCodec<Entry> ENTRY = Documents.columnCodec(Entry.class);
@@ -130,14 +134,16 @@ final class EndIndex {
         this.records = records;
     }
 
-    /** Stages the rows of an ended claim. */
-    void add(WriteBatch batch, Claim ended) {
+    /** Stages the rows of an ended claim, and returns whether it is new. */
+    boolean add(WriteBatch batch, Claim ended) {
         Entry entry = Entry.of(ended);
         byte[] value = ENTRY.encode(entry);
         List<byte[]> keys = keys(entry, value);
-        if (!store.get().contains(Space.META, keys.get(0))) {
+        boolean isNew = !store.get().contains(Space.META, keys.get(0));
+        if (isNew) {
             keys.forEach(key -> batch.put(Space.META, key, value));
         }
+        return isNew;
     }
 
     /** Stages the removal of an entry. */
@@ -238,10 +244,17 @@ final class EndIndex {
 
     /** The claims of the entries that the records confirm. */
     Cursor<Claim> claims(Cursor<Entry> entries) {
+        // Otherwise a long history would be read once for each of its versions.
+        Map<String, Map<Entry, Claim>> groups = new BoundedMap<>(CACHED_GROUPS, true);
         return Cursors.present(
                 entries,
-                entry -> records.read(entry.key).claims().stream()
-                        .filter(claim -> !claim.isLive() && Entry.of(claim).equals(entry))
-                        .findFirst());
+                entry -> Optional.ofNullable(
+                        groups.computeIfAbsent(entry.key, this::endedIn).get(entry)));
+    }
+
+    private Map<Entry, Claim> endedIn(String key) {
+        return records.read(key).claims().stream()
+                .filter(claim -> !claim.isLive())
+                .collect(Collectors.toMap(Entry::of, claim -> claim, (first, equal) -> first));
     }
 }

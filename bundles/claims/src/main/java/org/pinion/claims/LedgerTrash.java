@@ -87,7 +87,7 @@ final class LedgerTrash implements UserTrash {
 
     /** The earliest end whose content is still in the trash, in milliseconds. */
     private long oldestMillis() {
-        Duration reach = ledger.horizon().reach(Duration.ZERO);
+        Duration reach = ledger.horizon().chargedReach();
         return reach.isZero() ? Long.MAX_VALUE : clock.millis() - reach.toMillis();
     }
 

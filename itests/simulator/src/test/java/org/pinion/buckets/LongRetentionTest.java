@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.simulator.SimulatedClient;
 import org.pinion.itests.simulator.SimulatedCluster;
+import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
@@ -168,6 +169,47 @@ class LongRetentionTest {
         cluster.peer(0).kill();
         cluster.skip(Duration.ofDays(40));
         buckets.restart(0);
+        cluster.run(Duration.ofMinutes(10));
+
+        assertAllReturns();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOtherMembersKeepWhatASlowClockHasDated(boolean isVersion) {
+        start(SimulatedCluster.Mode.CRDT, 3);
+        SimulatedPeer slow = cluster.peer(2);
+        SimulatedClient ada = slow.as(ADA);
+        buckets.put(0, "key", 1);
+        ada.replace(pin(10, "nightly"), 1);
+        cluster.settle();
+        slow.clockOffset = Duration.ofDays(-400);
+        if (isVersion) {
+            ada.unpin(pin(10, "").cid());
+        } else {
+            buckets.open(2).remove(List.of("key"));
+        }
+        slow.clockOffset = Duration.ZERO;
+        cluster.run(Duration.ofMinutes(10));
+
+        assertThat(BucketCluster.restore(operator(), isVersion ? "pin=nightly" : "pin=photos/key"))
+                .first()
+                .asString()
+                .startsWith("restored");
+        cluster.settle();
+        assertThat(ada.list()).map(Pin::cid).contains(pin(10, "").cid());
+
+        pass(31);
+        assertThat(cluster.peer(0).get(ClusterRecords.class).tables()).doesNotContain("bucket-ends");
+    }
+
+    @Test
+    void aVersionThatHasShrunkEndsNoUndoOfTheEarlierOnes() {
+        start(SimulatedCluster.Mode.CRDT, 1);
+        loseOneOfEachKind();
+        IntStream.rangeClosed(36, 70).forEach(number -> cluster.peer(0).as(ADA).replace(pin(number, "nightly"), 1));
+        cluster.content.sizes.put(pin(71, "").cid(), 20L);
+        cluster.peer(0).as(ADA).replace(pin(71, "nightly"), 1);
         cluster.run(Duration.ofMinutes(10));
 
         assertAllReturns();

@@ -39,6 +39,11 @@ public interface ClaimRecords {
     /** The live and the ended claims with a key. */
     Group read(String key);
 
+    /** The time of the end that a changed row records, for a kind whose {@link #read} leaves old ends out. The ledger then keeps that end. */
+    default Optional<Instant> endTimeIn(String recordKey) {
+        return Optional.empty();
+    }
+
     /** As {@link OwnerSource#mayOwn}. Never blocks. */
     default boolean mayOwn(Cid cid) {
         return true;

@@ -25,6 +25,6 @@ public interface TrashReach {
     /** The {@link #span} of the longest retention of any member, or of a minimum if that is longer. */
     Duration reach(Duration atLeast);
 
-    /** A length of time that goes back to before any time that this peer's clock has shown during the last {@code uptime}; at least that. */
+    /** A length of time that goes back to before any time that this peer's clock has shown, and any end that has arrived, during the last {@code uptime}; at least that. */
     Duration span(Duration uptime);
 }

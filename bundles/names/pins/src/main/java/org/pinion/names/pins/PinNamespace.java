@@ -31,9 +31,10 @@ enum PinNamespace implements Namespace {
     private static final int MAX_NAMES = 10_000;
     private static final int MAX_NAMES_OF_USER = 2_000;
     private static final int MAX_ROWS = NameStore.MAX_ROWS / 2;
+    private static final int MAX_VERSIONS_OF_USER = MAX_ROWS / 2;
     private static final int HISTORY_LENGTH = 10;
     private static final String REMEDY =
-            "; remove some with \"versions rm\", after which they count for another week, or add without --replace";
+            "; remove some with \"versions rm\", after which they count for another week or the retention of the trash, or add without --replace";
 
     /** An unreadable row is like one that has not arrived: no pin is released without a row that says so. */
     private static final Table<NameRow> TABLE = Table.of(TABLE_NAME, NameStore.CODEC)
@@ -74,6 +75,12 @@ enum PinNamespace implements Namespace {
     /** Throws {@code TOO_LARGE} unless a name may get another version. */
     void checkCapacity(NameStore store, PinName name) {
         checkLimit("the cluster", store.rowCount(), MAX_ROWS, "records of versions");
+        if (!name.user().isEmpty()) {
+            int versions = store.ofUser(name.user()).stream()
+                    .mapToInt(history -> history.allVersions().size())
+                    .sum();
+            checkLimit(name.user(), versions, MAX_VERSIONS_OF_USER, "kept and released versions");
+        }
         if (store.get(name.key()).isEmpty()) {
             checkCapacity(store);
             if (!name.user().isEmpty()) {

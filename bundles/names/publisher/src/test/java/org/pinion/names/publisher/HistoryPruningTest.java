@@ -14,12 +14,15 @@
 package org.pinion.names.publisher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.names.common.owners.HistoryPruning;
+import org.pinion.names.common.store.NameChanges;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionHistory;
@@ -43,6 +46,32 @@ class HistoryPruningTest extends NameStoreFixture {
         assertThat(pruned.allVersions()).hasSize(102);
         assertThat(pruned.kept()).containsExactly(cid(2), cid(1));
         assertThat(pruned.nextNumber()).isEqualTo(105);
+    }
+
+    @Test
+    void allVersionsStayWithinTheReachOfTheTrash() {
+        NameChanges versions = store.change(SITE);
+        IntStream.range(0, 1200).forEach(again -> versions.put(attempt(1).succeeded(again + 1, again + 1, START)));
+        versions.commit(RecordCommit.Durability.LOCAL);
+
+        assertThat(HistoryPruning.changes(store, store.get(SITE), START.plus(Duration.ofDays(6)), Duration.ofDays(7))
+                        .isEmpty())
+                .isTrue();
+        assertThat(prune(SITE, 8).allVersions()).hasSize(101);
+    }
+
+    @Test
+    @Tag("slow")
+    void aFullHistoryRefusesFurtherVersions() {
+        NameChanges versions = store.change(SITE);
+        IntStream.range(0, 12_001).forEach(again -> versions.put(attempt(1).succeeded(again + 1, again + 1, START)));
+        versions.commit(RecordCommit.Durability.LOCAL);
+        store.checkRoomInHistory(SITE, SITE);
+
+        publish(SITE, 1);
+
+        assertThatThrownBy(() -> store.checkRoomInHistory(SITE, SITE))
+                .hasMessageContainingAll("12001 released versions", "the limit is 12000", "use another name");
     }
 
     @Test

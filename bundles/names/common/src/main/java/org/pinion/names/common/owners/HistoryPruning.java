@@ -16,9 +16,13 @@ package org.pinion.names.common.owners;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.names.common.store.NameChanges;
 import org.pinion.names.common.store.NameRow;
@@ -26,6 +30,7 @@ import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.ReleasePlan;
+import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.common.store.VersionSpan;
 
@@ -35,12 +40,6 @@ import org.pinion.names.common.store.VersionSpan;
  */
 public final class HistoryPruning {
     static final Duration RETENTION = Duration.ofDays(7);
-
-    /** The most released versions that a name remembers for the trash. */
-    private static final int MAX_RECENT = 1_000;
-
-    /** In a larger table, the histories have their usual length, which leaves room for new versions. */
-    private static final int MAX_ROWS_FOR_RECENT = NameStore.MAX_ROWS / 4;
 
     private HistoryPruning() {}
 
@@ -55,11 +54,13 @@ public final class HistoryPruning {
         pruneAttempts(history, store.namespace().historyLength(), now, changes);
         storeDerivedDetails(store, history, changes);
         Instant old = now.minus(longer(reach));
-        List<NameVersion> obsolete = obsoleteVersions(history, length(store, history, now.minus(reach)), old);
+        Set<NameVersion> obsolete = obsoleteVersions(history, length(store, history, now.minus(reach)), old);
         storeInheritedSettings(history, obsolete, changes);
+        storeDisplacements(history, obsolete, changes);
         obsolete.forEach(changes::delete);
+        Set<String> recorded = recordedIds(history);
         history.ends().values().stream()
-                .filter(end -> end.time().isBefore(old) && !hasRecord(history, end.id()))
+                .filter(end -> end.time().isBefore(old) && !recorded.contains(end.id()))
                 .forEach(changes::delete);
         if (!history.isFollowed() && !history.failure().isEmpty()) {
             changes.delete(new NameRow.FollowFailure(history.failure()));
@@ -81,13 +82,13 @@ public final class HistoryPruning {
     /** How many released versions stay. */
     private static int length(NameStore store, VersionHistory history, Instant since) {
         int usual = store.namespace().historyLength();
-        if (!exceedsUsualLength(store, history) || store.rowCount() >= MAX_ROWS_FOR_RECENT) {
+        if (!exceedsUsualLength(store, history)) {
             return usual;
         }
         List<VersionSpan> released = VersionSpan.of(history).stream()
                 .filter(span -> span.end() != null)
                 .toList();
-        int length = Math.min(MAX_RECENT, released.size());
+        int length = released.size();
         while (length > usual && released.get(length - 1).endedBefore(since)) {
             length--;
         }
@@ -96,8 +97,7 @@ public final class HistoryPruning {
 
     private static boolean exceedsUsualLength(NameStore store, VersionHistory history) {
         return !history.isFollow()
-                && history.allVersions().size() - history.keptVersions().size()
-                        > store.namespace().historyLength();
+                && history.releasedCount() > store.namespace().historyLength();
     }
 
     /** When the next of its records reaches the end of its retention; empty if none will. */
@@ -123,31 +123,42 @@ public final class HistoryPruning {
     }
 
     /** Oldest first, because a released version would be kept again if those that have displaced it went before it. */
-    private static List<NameVersion> obsoleteVersions(VersionHistory history, int length, Instant old) {
+    private static Set<NameVersion> obsoleteVersions(VersionHistory history, int length, Instant old) {
         boolean allEndedLongAgo = history.kept().isEmpty()
                 && history.ends().values().stream().allMatch(end -> end.time().isBefore(old));
         List<NameVersion> obsolete = new ArrayList<>();
-        int room = Math.min(length, roomAboveSpared(history));
-        int count = 0;
+        int spared =
+                Math.max(ReleasePlan.newestSound(history.keptVersions()), ReleasePlan.lastGood(history.keptVersions()));
+        // Released versions hold places, and the version that incomplete or shrunk ones have spared must not lose its
+        // own.
+        int roomAboveSpared = Math.max(1, ReleasePlan.MAX_BETWEEN - spared);
+        int kept = 0;
+        int released = 0;
         for (NameVersion version : history.allVersions()) {
             boolean isForgotten = history.counts(version) ? allEndedLongAgo : wasRemovedBefore(history, old);
-            if (isForgotten || (!history.keptVersions().contains(version) && ++count > room)) {
-                obsolete.add(0, version);
+            int room = spared > 0 && kept <= spared ? Math.min(length, roomAboveSpared) : length;
+            if (history.keptVersions().contains(version)) {
+                kept++;
+            } else if (isForgotten || ++released > room) {
+                obsolete.add(version);
             }
         }
-        return obsolete;
+        Collections.reverse(obsolete);
+        return new LinkedHashSet<>(obsolete);
     }
 
-    /** Released versions hold places, and the version that incomplete or shrunk ones have spared must not lose its own. */
-    private static int roomAboveSpared(VersionHistory history) {
-        int incomplete =
-                Math.max(ReleasePlan.newestSound(history.keptVersions()), ReleasePlan.lastGood(history.keptVersions()));
-        return incomplete > 0 ? Math.max(1, ReleasePlan.MAX_BETWEEN - incomplete) : Integer.MAX_VALUE;
+    /** A released version that is older than a deleted one could otherwise get its place back. */
+    private static void storeDisplacements(VersionHistory history, Set<NameVersion> obsolete, NameChanges changes) {
+        history.versions().stream()
+                .dropWhile(version -> !obsolete.contains(version))
+                .filter(version ->
+                        !obsolete.contains(version) && !history.ends().containsKey(version.id()))
+                .forEach(version -> history.displacedAt(version)
+                        .ifPresent(time -> changes.put(new VersionEnd(version.id(), time, VersionEnd.Cause.REPLACED))));
     }
 
     /** A version whose predecessor is deleted would inherit from an older one that stays. */
-    private static void storeInheritedSettings(
-            VersionHistory history, List<NameVersion> obsolete, NameChanges changes) {
+    private static void storeInheritedSettings(VersionHistory history, Set<NameVersion> obsolete, NameChanges changes) {
         List<NameVersion> versions = history.versions();
         boolean olderStays = false;
         for (int i = versions.size() - 1; i > 0; i--) {
@@ -180,10 +191,11 @@ public final class HistoryPruning {
         }
     }
 
-    private static boolean hasRecord(VersionHistory history, String id) {
-        return history.allVersions().stream().anyMatch(version -> version.id().equals(id))
-                || history.attempts().stream()
-                        .anyMatch(attempt -> attempt.claimId().equals(id));
+    private static Set<String> recordedIds(VersionHistory history) {
+        return Stream.concat(
+                        history.allVersions().stream().map(NameVersion::id),
+                        history.attempts().stream().map(PublishAttempt::claimId))
+                .collect(Collectors.toSet());
     }
 
     /** Details that are derived from older versions would change when those are deleted. */

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.names.common.store.NameHead;
+import org.pinion.names.common.store.NameRow;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.Namespace;
@@ -158,6 +160,25 @@ public final class VersionClaims implements ClaimRecords {
                         .toList(),
                 pruneAt(store, history, now),
                 history.cids());
+    }
+
+    /** Of the versions only the newest counts, because the upkeep writes older ones again. */
+    @Override
+    public Optional<Instant> endTimeIn(String recordKey) {
+        NameStore store = kind.store();
+        VersionHistory history = store.read(NameStore.nameOf(recordKey));
+        NameRow row = store.row(recordKey).orElse(null);
+        if (row instanceof VersionEnd end) {
+            return Optional.of(end.time());
+        } else if (row instanceof NameHead head) {
+            return Optional.of(head.time()).filter(any -> history.releasedCount() > 0);
+        }
+        return history.allVersions().stream()
+                .findFirst()
+                .filter(newest -> row instanceof NameVersion version
+                        && version.id().equals(newest.id())
+                        && history.releasedCount() > 0)
+                .map(NameVersion::time);
     }
 
     /** The settling comes first, because the pruning deletes the versions from which others inherit. */

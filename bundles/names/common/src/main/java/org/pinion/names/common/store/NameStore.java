@@ -18,9 +18,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -29,6 +32,7 @@ import org.pinion.common.Waits;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
@@ -61,6 +65,13 @@ public final class NameStore {
     public static final String END_SUFFIX = " end";
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.common");
+
+    /** More than a version a minute leaves in a week. Each switch costs time in proportion to the history. */
+    private static final int MAX_RELEASED = 12_000;
+
+    /** The limit once the table is a quarter full, which leaves the rest to the names that change less often. */
+    private static final int MAX_RELEASED_WHEN_LARGE = 1_000;
+
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
     private static final String VERSION = "version";
     private static final String ATTEMPT = "attempt";
@@ -152,6 +163,11 @@ public final class NameStore {
     public VersionHistory get(String name) {
         VersionHistory known = histories.get(name);
         return known == null ? new VersionHistory(name, List.of()) : known;
+    }
+
+    /** The row with a key, if it exists. */
+    public Optional<NameRow> row(String recordKey) {
+        return Optional.ofNullable(view.rows().get(recordKey));
     }
 
     /** All histories, sorted by name. */
@@ -264,8 +280,8 @@ public final class NameStore {
         // The exclamation mark follows the blank in ASCII.
         VersionHistory after = new VersionHistory(
                 name, view.rows().subMap(name + " ", name + "!").values());
-        List<Cid> earlier = before.cids();
-        List<Cid> present = after.cids();
+        Set<Cid> earlier = new HashSet<>(before.cids());
+        Set<Cid> present = new HashSet<>(after.cids());
         present.stream().filter(cid -> !earlier.contains(cid)).forEach(cid -> index(cid, name, true));
         if (after.isEmpty()) {
             histories.remove(name);
@@ -318,6 +334,23 @@ public final class NameStore {
             namespace.checkCapacity(this);
         }
         return change(name);
+    }
+
+    /** Throws {@code TOO_LARGE} if a name has no room for one more released version, since none is dropped within the trash's retention. */
+    public void checkRoomInHistory(String name, String label) {
+        int count = rowCount();
+        int limit = count < MAX_ROWS / 4
+                ? MAX_RELEASED
+                : count < MAX_ROWS / 2 ? MAX_RELEASED_WHEN_LARGE : namespace.historyLength();
+        int released = get(name).releasedCount();
+        if (released > limit) {
+            throw new ClusterException(
+                    ErrorCode.TOO_LARGE,
+                    label + " has " + released
+                            + " released versions within the retention of the trash, and the limit is " + limit
+                            + "; wait until the oldest have left the trash, use another name, or have an administrator"
+                            + " shorten maintenance.trash.retention");
+        }
     }
 
     /** Begins a commit that no limit refuses, such as an unpin or the upkeep of a name. */

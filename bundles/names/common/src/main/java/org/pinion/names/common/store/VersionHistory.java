@@ -100,9 +100,10 @@ public final class VersionHistory {
                 .filter(version -> head == null || (!head.stopped() && version.sequence() > head.since()))
                 .toList();
         return afterRemoval.stream()
-                .filter(version -> afterRemoval.stream()
-                        .noneMatch(other -> other.sequence() < version.sequence()
-                                && version.source().isBehind(other.source())))
+                .filter(version -> version.source().equals(SourceSequences.NONE)
+                        || afterRemoval.stream()
+                                .noneMatch(other -> other.sequence() < version.sequence()
+                                        && version.source().isBehind(other.source())))
                 .toList();
     }
 
@@ -245,6 +246,11 @@ public final class VersionHistory {
     /** The latest version of each CID that stays pinned, newest first. */
     public List<NameVersion> keptVersions() {
         return keptVersions;
+    }
+
+    /** How many of {@link #allVersions} are not kept. */
+    public int releasedCount() {
+        return allVersions.size() - keptVersions.size();
     }
 
     /** The kept versions, and those among them that have ended. Without the latter, a released version would return. */

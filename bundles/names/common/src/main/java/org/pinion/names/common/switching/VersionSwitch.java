@@ -103,12 +103,15 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
      */
     public record Progress(StorageStatus copies, Optional<NameVersion> switched, String warning) {}
 
-    /** Records the attempt, unless its user's quota is used up. The caller must close the cursor. */
+    /** Records the attempt, unless its user's quota is used up or its history is full. The caller must close the cursor. */
     public VersionSwitch(Services services, Request request, SwitchRules rules) {
         this.services = services;
         this.request = request;
         this.rules = rules;
         executors = services.executors;
+        if (!rules.isRollback()) {
+            services.store.checkRoomInHistory(request.name, request.label);
+        }
         quota = new QuotaCheck(services, request, rules);
         services.store.put(request.name, request.attempt);
         startedNanos = executors.nanoTime();
