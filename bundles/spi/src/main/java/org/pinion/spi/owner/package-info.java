@@ -13,7 +13,7 @@
  */
 /** Who wants a pin, and on which terms. The cluster derives every pin from its owners. */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 @NullMarked
 package org.pinion.spi.owner;
 
