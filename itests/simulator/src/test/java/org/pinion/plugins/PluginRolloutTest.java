@@ -229,6 +229,19 @@ class PluginRolloutTest {
     }
 
     @Test
+    void aRolloutThatBeginsAtTheEndOfALongPartitionWaitsToHearTheMembers() {
+        start(SimulatedCluster.Mode.CRDT);
+        cluster.partition(0);
+        cluster.run(A_WHILE);
+        cluster.partition();
+
+        add(0, "1");
+        cluster.run(A_WHILE);
+
+        assertThat(versions()).containsOnly("1");
+    }
+
+    @Test
     void repeatingAnAddRetriesAMemberThatHasFailedAndKeepsThePreviousVersion() {
         start(SimulatedCluster.Mode.CRDT);
         add(0, "1");
