@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -113,7 +114,10 @@ final class ClaimFollower {
         applyErasures(page);
         page.records().stream()
                 .filter(change -> keyOf(change.table(), change.key()).isPresent())
-                .forEach(change -> ledger.records().endTimeIn(change.key()).ifPresent(ledger.horizon()::arrived));
+                .forEach(change -> Objects.requireNonNull(sources.get(change.table()))
+                        .endTimeOf()
+                        .apply(change.key())
+                        .ifPresent(ledger.horizon()::arrived));
         keysIn(page).forEach(key -> reviewed.addAll(tasks.checkKey(batch, key, failures)));
         page.pins().stream()
                 .filter(cid -> reviewed.add(cid) && tasks.concerns(cid))

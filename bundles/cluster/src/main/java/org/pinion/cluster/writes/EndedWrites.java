@@ -16,6 +16,7 @@ package org.pinion.cluster.writes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
@@ -67,10 +68,10 @@ public final class EndedWrites {
         List<Cid> pinned = new ArrayList<>();
         List<Cid> failed = new ArrayList<>();
         Waits.await(commits.get().barrier(), TIMEOUT, "catching up with the records");
-        EndedOwners owners = ended.now();
-        for (Cid root : owners == null ? List.<Cid>of() : request.roots) {
+        Optional<EndedOwners> owners = Optional.ofNullable(ended.now());
+        for (Cid root : request.roots) {
             try {
-                owners.find(root).ifPresent(owner -> {
+                owners.flatMap(ledger -> ledger.find(root)).ifPresent(owner -> {
                     pin(root, owner);
                     pinned.add(root);
                 });

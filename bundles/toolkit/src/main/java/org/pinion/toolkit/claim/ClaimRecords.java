@@ -39,11 +39,6 @@ public interface ClaimRecords {
     /** The live and the ended claims with a key. */
     Group read(String key);
 
-    /** The time of the end that a changed row records, for a kind whose {@link #read} leaves old ends out. The ledger then keeps that end. */
-    default Optional<Instant> endTimeIn(String recordKey) {
-        return Optional.empty();
-    }
-
     /** As {@link OwnerSource#mayOwn}. Never blocks. */
     default boolean mayOwn(Cid cid) {
         return true;
@@ -77,8 +72,18 @@ public interface ClaimRecords {
      * A table.
      *
      * @param keyOf gives the key of the claims that a record belongs to, also after its deletion; empty if there are none. Never blocks
+     * @param endTimeOf gives the time of the end that a record has, if {@link ClaimRecords#read} leaves old ends out. The ledger keeps an end for a
+     *     whole retention from its arrival, however slow its writer's clock was
      */
-    record Source(TableRows<?> table, Function<String, Optional<String>> keyOf) {}
+    record Source(
+            TableRows<?> table,
+            Function<String, Optional<String>> keyOf,
+            Function<String, Optional<Instant>> endTimeOf) {
+        /** A table whose ends are all read. */
+        public Source(TableRows<?> table, Function<String, Optional<String>> keyOf) {
+            this(table, keyOf, recordKey -> Optional.empty());
+        }
+    }
 
     /**
      * The claims with one key.

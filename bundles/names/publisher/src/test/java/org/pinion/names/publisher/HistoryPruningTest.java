@@ -54,9 +54,10 @@ class HistoryPruningTest extends NameStoreFixture {
         IntStream.range(0, 1200).forEach(again -> versions.put(attempt(1).succeeded(again + 1, again + 1, START)));
         versions.commit(RecordCommit.Durability.LOCAL);
 
-        assertThat(HistoryPruning.changes(store, store.get(SITE), START.plus(Duration.ofDays(6)), Duration.ofDays(7))
-                        .isEmpty())
-                .isTrue();
+        HistoryPruning.changes(store, store.get(SITE), START.plus(Duration.ofDays(6)), Duration.ofDays(7))
+                .commit(RecordCommit.Durability.LOCAL);
+
+        assertThat(store.get(SITE).allVersions()).hasSize(1200);
         assertThat(prune(SITE, 8).allVersions()).hasSize(101);
     }
 

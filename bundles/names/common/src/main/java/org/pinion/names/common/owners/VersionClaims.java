@@ -56,7 +56,7 @@ public final class VersionClaims implements ClaimRecords {
 
     VersionClaims(VersionKind kind, TableRows<?> table) {
         this.kind = kind;
-        sources = List.of(new Source(table, this::keyOf));
+        sources = List.of(new Source(table, this::keyOf, this::endTimeOf));
     }
 
     private Optional<String> keyOf(String row) {
@@ -163,8 +163,7 @@ public final class VersionClaims implements ClaimRecords {
     }
 
     /** Of the versions only the newest counts, because the upkeep writes older ones again. */
-    @Override
-    public Optional<Instant> endTimeIn(String recordKey) {
+    private Optional<Instant> endTimeOf(String recordKey) {
         NameStore store = kind.store();
         VersionHistory history = store.read(NameStore.nameOf(recordKey));
         NameRow row = store.row(recordKey).orElse(null);

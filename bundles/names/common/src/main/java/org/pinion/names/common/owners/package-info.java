@@ -13,7 +13,7 @@
  */
 /** Versions as owners of pins. It is not a contract, and may change in any release. */
 @Export
-@Version("0.2.0")
+@Version("0.3.0")
 @NullMarked
 package org.pinion.names.common.owners;
 

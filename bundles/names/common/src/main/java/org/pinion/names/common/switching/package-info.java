@@ -13,7 +13,7 @@
  */
 /** Switches a name to content once that is stored. It is not a contract, and may change in any release. */
 @Export
-@Version("0.2.0")
+@Version("0.3.0")
 @NullMarked
 package org.pinion.names.common.switching;
 
