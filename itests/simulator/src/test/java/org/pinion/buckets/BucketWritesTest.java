@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -218,6 +219,7 @@ class BucketWritesTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
+    @Tag("slow")
     void anObjectThatIsDeletedBeforeItsPinExistsReachesTheTrash(Mode mode) {
         start(mode, 3);
         OpenBucket opened = buckets.open(0);

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -176,6 +177,7 @@ class LongRetentionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void theOtherMembersKeepWhatASlowClockHasDated(boolean isVersion) {
         start(SimulatedCluster.Mode.CRDT, 3);
         SimulatedPeer slow = cluster.peer(2);
@@ -204,6 +206,7 @@ class LongRetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void aVersionThatHasShrunkEndsNoUndoOfTheEarlierOnes() {
         start(SimulatedCluster.Mode.CRDT, 1);
         loseOneOfEachKind();

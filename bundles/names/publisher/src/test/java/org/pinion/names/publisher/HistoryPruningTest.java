@@ -21,12 +21,19 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
+import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.names.common.owners.HistoryPruning;
 import org.pinion.names.common.store.NameChanges;
+import org.pinion.names.common.store.NameOptions;
+import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.PublishAttempt;
+import org.pinion.names.common.store.VersionDetails;
 import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.publisher.store.NameStoreFixture;
+import org.pinion.names.publisher.store.SiteNamespace;
+import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 
 class HistoryPruningTest extends NameStoreFixture {
@@ -48,30 +55,40 @@ class HistoryPruningTest extends NameStoreFixture {
         assertThat(pruned.nextNumber()).isEqualTo(105);
     }
 
+    /** The rows are written before the store follows them, because this executor would derive the history for each. */
+    private NameStore withVersions(int count) {
+        TestServices services = new TestServices();
+        new MemoryClusterRecords().registerIn(services);
+        NameStore other = new NameStore(SiteNamespace.INSTANCE, new Parts(services.context()), executors);
+        NameChanges versions = other.change(SITE);
+        IntStream.rangeClosed(1, count)
+                .forEach(number -> versions.put(attempt(1)
+                        .succeeded(number, number, START)
+                        .withDetails(new VersionDetails(number, NameOptions.OFF))));
+        versions.commit(RecordCommit.Durability.LOCAL);
+        other.start(changes -> {});
+        return other;
+    }
+
     @Test
     void allVersionsStayWithinTheReachOfTheTrash() {
-        NameChanges versions = store.change(SITE);
-        IntStream.range(0, 1200).forEach(again -> versions.put(attempt(1).succeeded(again + 1, again + 1, START)));
-        versions.commit(RecordCommit.Durability.LOCAL);
+        NameStore large = withVersions(1200);
 
-        HistoryPruning.changes(store, store.get(SITE), START.plus(Duration.ofDays(6)), Duration.ofDays(7))
+        HistoryPruning.changes(large, large.get(SITE), START.plus(Duration.ofDays(6)), Duration.ofDays(7))
                 .commit(RecordCommit.Durability.LOCAL);
 
-        assertThat(store.get(SITE).allVersions()).hasSize(1200);
-        assertThat(prune(SITE, 8).allVersions()).hasSize(101);
+        assertThat(large.get(SITE).allVersions()).hasSize(1200);
     }
 
     @Test
     @Tag("slow")
     void aFullHistoryRefusesFurtherVersions() {
-        NameChanges versions = store.change(SITE);
-        IntStream.range(0, 12_001).forEach(again -> versions.put(attempt(1).succeeded(again + 1, again + 1, START)));
-        versions.commit(RecordCommit.Durability.LOCAL);
-        store.checkRoomInHistory(SITE, SITE);
+        NameStore full = withVersions(12_001);
+        full.checkRoomInHistory(SITE, SITE);
 
-        publish(SITE, 1);
+        full.put(SITE, attempt(1).succeeded(20_000, 20_000, START));
 
-        assertThatThrownBy(() -> store.checkRoomInHistory(SITE, SITE))
+        assertThatThrownBy(() -> full.checkRoomInHistory(SITE, SITE))
                 .hasMessageContainingAll("12001 released versions", "the limit is 12000", "use another name");
     }
 

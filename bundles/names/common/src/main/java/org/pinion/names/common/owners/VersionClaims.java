@@ -165,8 +165,8 @@ public final class VersionClaims implements ClaimRecords {
     /** Of the versions only the newest counts, because the upkeep writes older ones again. */
     private Optional<Instant> endTimeOf(String recordKey) {
         NameStore store = kind.store();
-        VersionHistory history = store.read(NameStore.nameOf(recordKey));
         NameRow row = store.row(recordKey).orElse(null);
+        VersionHistory history = store.get(NameStore.nameOf(recordKey));
         if (row instanceof VersionEnd end) {
             return Optional.of(end.time());
         } else if (row instanceof NameHead head) {

@@ -165,8 +165,9 @@ public final class NameStore {
         return known == null ? new VersionHistory(name, List.of()) : known;
     }
 
-    /** The row with a key, if it exists. */
+    /** The row with a key, also if its notification is still queued. */
     public Optional<NameRow> row(String recordKey) {
+        view.reload(recordKey);
         return Optional.ofNullable(view.rows().get(recordKey));
     }
 
