@@ -140,6 +140,7 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
         // A write that times out may still take effect, so the attempt has to keep the pin until it expires.
         hasEnded = true;
         Optional<NameVersion> previous = services.store.get(request.name).live();
+        previous.ifPresent(this::awaitSizes);
         // It is read now, because the size of a released pin is forgotten.
         long previousBytes = previous.map(
                         earlier -> bytes(earlier.cid(), earlier.notes().bytes()))
@@ -149,7 +150,7 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
             appended = rules.commit(
                     quota.attempt(),
                     SwitchWarnings.expectedCopies(copies, request.attempt.policy()),
-                    newBytes(previousBytes));
+                    bytes(request.attempt.cid(), rules.uploadedBytes()));
         } catch (HttpStatusException refusal) {
             throw abandon(refusal);
         }
@@ -170,16 +171,14 @@ public final class VersionSwitch implements Cursor<VersionSwitch.Progress> {
     }
 
     /** Holders report a size just after their copy. Without it, the last good version stays until the upkeep knows it. */
-    private long newBytes(long previousBytes) {
+    private void awaitSizes(NameVersion previous) {
         long deadlineNanos = executors.nanoTime() + MAX_SIZE_WAIT.toNanos();
-        long bytes = bytes(request.attempt.cid(), rules.uploadedBytes());
-        while (bytes < 0
-                && previousBytes >= 0
-                && executors.nanoTime() - deadlineNanos < 0
-                && Waits.pause(SIZE_POLL, new CompletableFuture<>())) {
-            bytes = bytes(request.attempt.cid(), -1);
+        while (bytes(request.attempt.cid(), rules.uploadedBytes()) < 0
+                || bytes(previous.cid(), previous.notes().bytes()) < 0) {
+            if (executors.nanoTime() - deadlineNanos >= 0 || !Waits.pause(SIZE_POLL, new CompletableFuture<>())) {
+                return;
+            }
         }
-        return bytes;
     }
 
     private long bytes(Cid cid, long known) {
