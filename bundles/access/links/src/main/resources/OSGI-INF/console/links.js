@@ -30,7 +30,7 @@ function linkTable(rows, action) {
     Content: ({id, label, source}) => [h('b', {class: 'break', title: source}, label), h('div', {class: 'quiet mono'}, id)],
     User: ({user}) => h('span', {class: 'break'}, user || 'The operator'),
     Created: ({created}) => ago(created),
-    Expires: ({expires}) => moment(expires),
+    Expires: ({id, expires, note}) => note ? h('span', {class: 'wrong'}, 'Void until ', h('code', null, `ipfs-cluster-ctl share renew ${id}`)) : moment(expires),
     Actions: ({id, label}) => actions(
         action('Revoke', {method: 'DELETE', path: `shares/${id}`, subject: `the link to ${label}`, warning: 'The link stops working at all peers, and cannot be restored.'})),
   }, 'There are no links. Where the gateway requires a token, Share on the page of a pin creates one.');

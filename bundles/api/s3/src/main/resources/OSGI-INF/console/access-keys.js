@@ -25,7 +25,7 @@ import {ago, moment} from '../text.js';
 import {AUTHORITY_FILE, authorityButton, findUrls, urlAdvice} from '../urls.js';
 
 /** @typedef {import('../urls.js').Urls} Urls */
-/** @typedef {{id: string, user: string, role: string, buckets: string[], created: string, ends_with?: string, expires?: string}} Key */
+/** @typedef {{id: string, user: string, role: string, buckets: string[], created: string, ends_with?: string, expires?: string, note?: string}} Key */
 
 const REGION = 'us-east-1';
 const ROLES = [
@@ -125,7 +125,7 @@ function endpoint(urls) {
  */
 function keyTable(keys, action) {
   return table(keys.toSorted((a, b) => Date.parse(b.created) - Date.parse(a.created)), {
-    ID: ({id}) => h('code', null, id),
+    ID: ({id, note: isVoid}) => [h('code', null, id), isVoid && h('div', {class: 'wrong'}, 'Void until ', h('code', null, `ipfs-cluster-ctl access-keys renew ${id}`))],
     ...(hasRole('admin') && {User: ({user}) => h('span', {class: 'break'}, user || 'The operator')}),
     Role: ({role}) => role,
     Buckets: ({buckets}) => h('span', {class: 'break'}, buckets.join(', ') || 'All'),

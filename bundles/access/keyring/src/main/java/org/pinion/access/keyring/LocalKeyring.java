@@ -131,7 +131,7 @@ final class LocalKeyring {
             try {
                 store.write(wanted);
             } catch (IOException e) {
-                throw new ClusterException(ErrorCode.STORAGE, "cannot store the cluster secret:  " + e.getMessage(), e);
+                throw new ClusterException(ErrorCode.STORAGE, "cannot store the cluster secret: " + e.getMessage(), e);
             }
         }
         running.useSecrets(
