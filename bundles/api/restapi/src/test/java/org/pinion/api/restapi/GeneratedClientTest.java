@@ -112,7 +112,8 @@ class GeneratedClientTest {
         api.services.put(History.class, (dryRun, force) -> CompletableFuture.completedFuture(report));
         api.services.put(FollowerTemplates.class, () -> CompletableFuture.completedFuture(template));
         api.services.put(
-                PeerRemoval.class, (peer, force) -> Cursor.of(List.of(new PeerRemoval.Progress(1, 0, 0, true))));
+                PeerRemoval.class,
+                (peer, force, keepSecrets) -> Cursor.of(List.of(new PeerRemoval.Progress(1, 0, 0, true))));
         api.services.put(ClusterConfig.class, GeneratedClientTest::settings);
         api.services.put(
                 UploadLookups.class,
