@@ -126,6 +126,7 @@ class SecretsInLogsTest {
         setThePolicy();
         changeASettingOfThePeer();
         restoreABackup();
+        renewVoidSecrets();
         sendWrongRequests();
         StringBuilder found = new StringBuilder();
         for (String key : secretSettings()) {
@@ -164,6 +165,7 @@ class SecretsInLogsTest {
         keep(shell("cluster:webhooks add second '" + hook + "'"));
         assertThat(send(peer.apiPort(), "POST", "/webhooks/first/test", "").status())
                 .isEqualTo(502);
+        keep(ctl("webhooks", "secret", "first"));
         succeed("GET", "/webhooks", "");
         succeed("GET", "/records/tables/webhooks", "");
         succeed("GET", "/records/export", "");
@@ -266,6 +268,27 @@ class SecretsInLogsTest {
         peer.with("CLUSTER_RECOVERY_SECRET", PASSWORD).ctl("state", "import", "--with-records", backup);
         peer.with("CLUSTER_RECOVERY_SECRET", secret);
         ctl("state", "import", "--with-records", backup);
+    }
+
+    /** The records are those of a forced removal, which this only member cannot make. */
+    private void renewVoidSecrets() throws Exception {
+        String key =
+                JSON.readTree(succeed("POST", "/access-keys", "")).path("id").asText();
+        String link = JSON.readTree(succeed("POST", "/shares?path=note", ""))
+                .path("id")
+                .asText();
+        succeed("POST", "/records/import", """
+                {"table":"secret-epochs","key":"ended/0","value":""}
+                {"table":"secret-epochs","key":"void/0","value":""}
+                """);
+
+        keep(JSON.readTree(succeed("POST", "/access-keys/" + key + "/renew", ""))
+                .path("secret")
+                .asText());
+        keep(JSON.readTree(succeed("POST", "/shares/" + link + "/renew", ""))
+                .path("path")
+                .asText()
+                .split("/", -1)[2]);
     }
 
     private void sendWrongRequests() throws Exception {
