@@ -421,10 +421,12 @@ class PublicBucketsTest {
         BucketRow again =
                 new BucketRow(new Bucket(BUCKET, "ada", first.created().plusSeconds(1), 2, 3, List.of()), false);
         buckets.tables(0).buckets().put(again.key(), again);
+        buckets.tables(0).replicate();
         assertNoSettings(ADA);
 
         openAndAddARule();
         buckets.tables(0).buckets().put(again.key(), new BucketRow(again.bucket(), true));
+        buckets.tables(0).replicate();
         assertNoSettings(ADA);
         cluster.run(Duration.ofMinutes(3));
         assertThat(buckets.tables(1).settings().isEmpty()).isTrue();

@@ -275,7 +275,8 @@ class CommandsTest {
         peer.put(PeerRemoval.class, (name, arguments) -> Cursor.empty());
         peer.run("peers-rm", "peer0");
         peer.run("peers-rm", "--force", "peer0");
-        assertThat(peer.calls).contains("start[" + FakePeer.PEER + ", false]", "start[" + FakePeer.PEER + ", true]");
+        assertThat(peer.calls)
+                .contains("start[" + FakePeer.PEER + ", false, false]", "start[" + FakePeer.PEER + ", true, false]");
         assertThat(peer.run("graph")).startsWith("digraph cluster {");
         assertThat(peer.complete("cluster:peers-rm pee")).containsExactly("peer0");
         assertThat(peer.complete("cluster:pin-add --allocations peer0,12D3")).containsExactly("peer0," + FakePeer.PEER);
