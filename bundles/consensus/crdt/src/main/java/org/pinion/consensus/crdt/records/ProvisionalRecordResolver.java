@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.pinion.consensus.common.RecordChange;
+import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.crdt.records.LogBatch.Version;
 import org.pinion.consensus.crdt.records.ProvisionalRecords.Mark;
 import org.pinion.consensus.crdt.records.RecordLogRows.Logged;
@@ -49,11 +50,19 @@ final class ProvisionalRecordResolver {
     }
 
     /** {@code reverted} receives the changes that took effect. */
-    void revertRemovedOrigins(Consumer<List<RecordChange>> reverted) {
+    void revertRemovedOrigins(RecordTrust trust, Consumer<List<RecordChange>> reverted) {
         Set<PeerId> removed =
                 new HashSet<>(Removals.read(storage.store()).accepted().keySet());
+        if (removed.isEmpty()) {
+            return;
+        }
         removed.retainAll(provisional.origins());
         Set<PeerId> origins = withAdmitted(removed);
+        // A peer that is starting merges the changes of any origin, but skips the row by which a removed peer has
+        // admitted it.
+        provisional.origins().stream()
+                .filter(peer -> !trust.accepts(peer) && !hasTrustRow(peer))
+                .forEach(origins::add);
         Map<PeerId, Set<PeerId>> ownRemovers = new HashMap<>();
         removed.forEach(peer -> ownRemovers.put(peer, voidOnlyThrough(peer, removed)));
         finish(
@@ -75,13 +84,23 @@ final class ProvisionalRecordResolver {
                 });
     }
 
+    /** The trust policy follows these rows a moment later. */
+    private boolean hasTrustRow(PeerId peer) {
+        RecordRows.Stored row = storage.rows().stored(trustRowName(peer));
+        return row != null && row.change().value() != null;
+    }
+
+    private static byte[] trustRowName(PeerId peer) {
+        return new RecordChange(TrustRecord.TABLE, peer.toString(), null, 0).name();
+    }
+
     /** Some removed origins, and the peers that only those have admitted. */
     private Set<PeerId> withAdmitted(Set<PeerId> removed) {
         Set<PeerId> origins = new HashSet<>(removed);
         for (boolean grown = !origins.isEmpty(); grown; ) {
             grown = false;
             for (PeerId peer : provisional.origins()) {
-                Mark grant = provisional.find(new RecordChange(TrustRecord.TABLE, peer.toString(), null, 0).name());
+                Mark grant = provisional.find(trustRowName(peer));
                 grown |= grant != null && origins.contains(grant.origin()) && origins.add(peer);
             }
         }

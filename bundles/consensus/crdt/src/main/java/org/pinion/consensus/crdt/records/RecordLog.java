@@ -245,7 +245,7 @@ final class RecordLog {
     void settle(Consumer<List<RecordChange>> reverted) {
         try {
             if (hasProvisional() && trust.removalsApply()) {
-                resolver.revertRemovedOrigins(reverted);
+                resolver.revertRemovedOrigins(trust, reverted);
             }
             if (hasProvisional() && trust.isCertain()) {
                 resolver.confirm(Set.copyOf(storage.provisional().origins()));
