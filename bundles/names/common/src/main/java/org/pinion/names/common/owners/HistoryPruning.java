@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.names.common.store.NameChanges;
+import org.pinion.names.common.store.NameHead;
 import org.pinion.names.common.store.NameRow;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
@@ -205,5 +206,22 @@ public final class HistoryPruning {
                     .filter(version -> version.details() == null)
                     .forEach(version -> changes.put(version.withDetails(history.details(version))));
         }
+    }
+
+    /** When a record says that a version has ended. Of the versions only the newest counts, because the upkeep writes older ones again. */
+    static Optional<Instant> endTimeOf(NameStore store, String recordKey) {
+        NameRow row = store.row(recordKey).orElse(null);
+        VersionHistory history = store.get(NameStore.nameOf(recordKey));
+        if (row instanceof VersionEnd end) {
+            return Optional.of(end.time());
+        } else if (row instanceof NameHead head) {
+            return Optional.of(head.time()).filter(any -> history.releasedCount() > 0);
+        }
+        return history.allVersions().stream()
+                .findFirst()
+                .filter(newest -> row instanceof NameVersion version
+                        && version.id().equals(newest.id())
+                        && history.releasedCount() > 0)
+                .map(NameVersion::time);
     }
 }

@@ -22,8 +22,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.names.common.store.NameHead;
-import org.pinion.names.common.store.NameRow;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.Namespace;
@@ -56,7 +54,7 @@ public final class VersionClaims implements ClaimRecords {
 
     VersionClaims(VersionKind kind, TableRows<?> table) {
         this.kind = kind;
-        sources = List.of(new Source(table, this::keyOf, this::endTimeOf));
+        sources = List.of(new Source(table, this::keyOf, row -> HistoryPruning.endTimeOf(kind.store(), row)));
     }
 
     private Optional<String> keyOf(String row) {
@@ -160,24 +158,6 @@ public final class VersionClaims implements ClaimRecords {
                         .toList(),
                 pruneAt(store, history, now),
                 history.cids());
-    }
-
-    /** Of the versions only the newest counts, because the upkeep writes older ones again. */
-    private Optional<Instant> endTimeOf(String recordKey) {
-        NameStore store = kind.store();
-        NameRow row = store.row(recordKey).orElse(null);
-        VersionHistory history = store.get(NameStore.nameOf(recordKey));
-        if (row instanceof VersionEnd end) {
-            return Optional.of(end.time());
-        } else if (row instanceof NameHead head) {
-            return Optional.of(head.time()).filter(any -> history.releasedCount() > 0);
-        }
-        return history.allVersions().stream()
-                .findFirst()
-                .filter(newest -> row instanceof NameVersion version
-                        && version.id().equals(newest.id())
-                        && history.releasedCount() > 0)
-                .map(NameVersion::time);
     }
 
     /** The settling comes first, because the pruning deletes the versions from which others inherit. */
