@@ -44,7 +44,7 @@ record VersionChanges(PinNamesModule module) {
                     .toList();
             NameChanges ends = module.store().change(name.key());
             for (int i = ending.size() - 1; i >= 0; i--) {
-                ends.put(new VersionEnd(ending.get(i).id(), module.now(), byOwner));
+                ends.end(ending.get(i).id(), module.now(), byOwner);
             }
             ends.commit(RecordCommit.Durability.MAJORITY_IF_REACHABLE);
             return ending.stream().map(NameVersion::cid).toList();

@@ -26,7 +26,6 @@ import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.Namespace;
 import org.pinion.names.common.store.PublishAttempt;
-import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.common.store.VersionPolicy;
 import org.pinion.names.common.store.VersionSpan;
@@ -251,7 +250,7 @@ public final class VersionClaims implements ClaimRecords {
     public void end(Commit commit, Cid cid, String id, ClaimEnd end) {
         kind.store()
                 .change(nameOf(id))
-                .put(new VersionEnd(recordOf(id), end.time(), end.reason().isUsersOwn()))
+                .end(recordOf(id), end.time(), end.reason().isUsersOwn())
                 .addTo(commit, 1);
     }
 

@@ -13,6 +13,7 @@
  */
 package org.pinion.names.common.store;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -39,6 +40,11 @@ public final class NameChanges {
     public NameChanges put(NameRow row) {
         changes.add(commit -> commit.put(rows, NameStore.key(name, row), row));
         return this;
+    }
+
+    /** Adds the end of a version. {@code byOwner} says whether its owner has asked for that. */
+    public NameChanges end(String versionId, Instant time, boolean byOwner) {
+        return put(new VersionEnd(versionId, time, byOwner));
     }
 
     /** Deletes a row. */

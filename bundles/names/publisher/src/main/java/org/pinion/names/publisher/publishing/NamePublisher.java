@@ -31,7 +31,6 @@ import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionDetails;
-import org.pinion.names.common.store.VersionEnd;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.names.common.store.VersionNotes;
 import org.pinion.names.common.store.VersionPolicy;
@@ -209,7 +208,7 @@ public final class NamePublisher {
                                 + "\" first, or take the site offline with \"names rm " + name + "\"");
             }
             store.change(name)
-                    .put(new VersionEnd(kept.id(), clock.instant(), true))
+                    .end(kept.id(), clock.instant(), true)
                     .commit(RecordCommit.Durability.MAJORITY_IF_REACHABLE);
         });
     }
