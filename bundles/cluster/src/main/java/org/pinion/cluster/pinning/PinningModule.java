@@ -24,10 +24,8 @@ import org.pinion.cluster.placement.PlacementModule;
 import org.pinion.cluster.writes.WriteService;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
-import org.pinion.spi.access.RequestedPins;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.cluster.RequestedPinStore;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.content.ContentCommitter;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -38,6 +36,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.ContentWrites;
 import org.pinion.toolkit.internal.OperatorPins;
 import org.pinion.toolkit.internal.OwnerLookup;
+import org.pinion.toolkit.internal.PinPaths;
 
 /** Assembles this package: the {@link Pinset} service and the jobs that maintain the pin set. */
 public final class PinningModule {
@@ -97,7 +96,7 @@ public final class PinningModule {
         parts.provide(OperatorPins.class, owners);
         parts.provide(ContentWrites.class, writes);
         parts.provide(ContentCommitter.class, writes);
-        services.add(RequestedPinStore.class, new RequestedPinsAdapter(pinset, pins, owners), RequestedPins.class);
+        parts.provide(PinPaths.class, path -> pinset.resolve(pinset.unblocked(path)));
         services.add(EndpointProvider.class, new OwnerEndpoints(pinset, pins));
     }
 

@@ -33,8 +33,6 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.access.RequestedPins;
-import org.pinion.spi.cluster.PinClaims;
 
 /**
  * What a pin's metadata says of its owners; no other class reads or writes those keys. Records and the pin set are not written atomically,
@@ -60,10 +58,10 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
 
     private static final String OWNERS = "pinion.owners";
     private static final String OPERATOR = OWNERS + ".operator";
-    private static final String NO_OPERATOR = PinClaims.MARKER;
-    private static final String REQUESTS = RequestedPins.METADATA_KEY;
-    private static final String BESIDE_REQUESTS = RequestedPins.OPERATOR_KEY;
-    private static final String QUEUE = RequestedPins.QUEUE_KEY;
+    private static final String NO_OPERATOR = "pinion.claimed";
+    private static final String REQUESTS = "pinion.requests";
+    private static final String BESIDE_REQUESTS = REQUESTS + ".operator";
+    private static final String QUEUE = REQUESTS + ".queue";
     private static final String RESTORED = REQUESTS + ".restored";
     private static final String EXPORTED = OWNERS + ".exported";
     private static final String OBJECT = "object";

@@ -28,12 +28,10 @@ import org.junit.jupiter.api.Test;
 
 /** One class knows the marks of owners, and one path writes pins. */
 class OwnersTest {
-    /** The compiler inlines constants, so only the sources show who uses them. */
-    private static final Pattern MARK =
-            Pattern.compile("pinion\\.(requests|claimed|owners)|RequestedPins\\.\\w+_KEY|PinClaims\\.MARKER");
+    private static final Pattern MARK = Pattern.compile("pinion\\.(requests|claimed|owners)");
 
     @Test
-    void onlyOwnerMarksUsesTheKeysThatTheReleasedContractsDeclare() throws IOException {
+    void onlyOwnerMarksKnowsTheKeysOfTheMarks() throws IOException {
         List<String> users = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("..", "..", "bundles"))) {
             for (Path file : files.filter(path -> path.toString().matches(".*/src/main/.*\\.(java|js)"))
@@ -43,7 +41,7 @@ class OwnersTest {
                 }
             }
         }
-        assertThat(users).containsExactlyInAnyOrder("OwnerMarks.java", "RequestedPins.java", "PinClaims.java");
+        assertThat(users).containsExactly("OwnerMarks.java");
     }
 
     /** The RPC server passes on the writes of other peers. */
@@ -76,7 +74,7 @@ class OwnersTest {
                 .resideInAPackage("org.pinion.cluster..")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("org\\.pinion\\.spi\\.(names\\..*|access\\.PinRequests?|cluster\\.PinClaims)")
+                .haveNameMatching("org\\.pinion\\.spi\\.(names\\..*|access\\.PinRequests?)")
                 .check(Bundles.code());
     }
 }

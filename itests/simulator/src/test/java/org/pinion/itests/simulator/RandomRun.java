@@ -36,6 +36,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.names.common.owners.VersionClaims;
+import org.pinion.names.common.store.NameStore;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -44,7 +46,6 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.consensus.Consensus;
@@ -308,9 +309,13 @@ final class RandomRun {
     }
 
     private Set<Cid> published() {
-        PinClaims claims = cluster.members().get(0).get(PinClaims.class);
+        NameStore sites = cluster.members().get(0).process().parts.all(NameStore.class, () -> {}).stream()
+                .filter(store -> store.namespace().table().name().equals("names"))
+                .findFirst()
+                .orElseThrow();
         return CIDS.stream()
-                .filter(one -> claims.claim(one).isPresent() || versions.kept().contains(one))
+                .filter(one -> !VersionClaims.owners(sites, one).isEmpty()
+                        || versions.kept().contains(one))
                 .collect(Collectors.toSet());
     }
 

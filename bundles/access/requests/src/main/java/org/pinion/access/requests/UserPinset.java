@@ -231,7 +231,7 @@ final class UserPinset implements Pinset, PinMerger, PinReplacer, InlineCapable 
     }
 
     private <T> CompletionStage<T> resolved(String path, Function<Cid, CompletionStage<T>> next) {
-        return sources.store().call(store -> store.resolve(path)).thenCompose(next);
+        return sources.paths().call(paths -> paths.resolve(path)).thenCompose(next);
     }
 
     @Override

@@ -27,7 +27,6 @@ import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.cluster.RequestedPinStore;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.part.Part;
@@ -37,6 +36,7 @@ import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.internal.PinNames;
+import org.pinion.toolkit.internal.PinPaths;
 
 /** Implements {@link PinView}. */
 final class UserView implements PinView {
@@ -49,7 +49,7 @@ final class UserView implements PinView {
             RequestChanges changes,
             Part<Pinset> pinset,
             Part<PinMerger> merger,
-            Part<RequestedPinStore> store,
+            Part<PinPaths> paths,
             Part<PinStatuses> statuses,
             Part<PinFinder> finder,
             Part<PinIndexes> indexes,
@@ -60,7 +60,7 @@ final class UserView implements PinView {
                     changes,
                     services.parts().of(Pinset.class),
                     services.parts().of(PinMerger.class),
-                    services.parts().of(RequestedPinStore.class),
+                    services.parts().of(PinPaths.class),
                     services.parts().of(PinStatuses.class),
                     services.parts().of(PinFinder.class),
                     services.parts().of(PinIndexes.class),

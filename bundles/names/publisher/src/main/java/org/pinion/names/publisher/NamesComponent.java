@@ -50,7 +50,6 @@ import org.pinion.names.publisher.store.NameRestore;
 import org.pinion.names.publisher.store.SiteNamespace;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.SealedValues;
-import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.endpoint.Endpoint;
@@ -221,7 +220,6 @@ public final class NamesComponent {
             lookups.provide(ClaimKind.class, new SiteKind(SiteNamespace.NAME, store, this, parts, executors));
             lookups.provide(NameStore.class, store);
             lookups.provide(PinAliases.class, store::aliases);
-            lookups.provide(PinClaims.class, lookup);
             lookups.provide(VersionOwners.class, lookup);
             lookups.provide(VersionReservations.class, new ReservedBytes(store, parts, clock));
             lookups.provide(LocalNames.class, lookup);

@@ -29,7 +29,6 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.itests.testkit.fakes.TrackerWorld;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.access.RequestedPins;
 
 /** Users take turns in the queue and in the slots. */
 class FairQueueTest {
@@ -48,7 +47,7 @@ class FairQueueTest {
     private Pin add(String user, int number) {
         Pin plain = everywhere(number);
         Pin pin = plain.withOptions(plain.options().toBuilder()
-                .metadata(Map.of(RequestedPins.QUEUE_KEY, user))
+                .metadata(Map.of("pinion.requests.queue", user))
                 .build());
         world.state.add(pin);
         return pin;

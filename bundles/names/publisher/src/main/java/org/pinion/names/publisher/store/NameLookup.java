@@ -22,19 +22,16 @@ import java.util.stream.Collectors;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.names.common.owners.VersionClaims;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.VersionHistory;
-import org.pinion.spi.cluster.PinClaims;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.LocalNames;
 import org.pinion.spi.names.SiteOptions;
 import org.pinion.spi.names.VersionOwners;
-import org.pinion.spi.owner.PinOwner;
 
-/** Answers other bundles from memory: what a name points to, which pins the names need, and whose they are. Thread-safe; never blocks. */
-public final class NameLookup implements ClusterNames, LocalNames, PinClaims, VersionOwners {
+/** Answers other bundles from memory: what a name points to, and whose versions the names keep. Thread-safe; never blocks. */
+public final class NameLookup implements ClusterNames, LocalNames, VersionOwners {
 
     private final NameStore store;
     private volatile Tables tables = new Tables(Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
@@ -106,12 +103,5 @@ public final class NameLookup implements ClusterNames, LocalNames, PinClaims, Ve
     @Override
     public Optional<IpnsRecord> record(PeerId name) {
         return Optional.ofNullable(tables.records.get(name));
-    }
-
-    @Override
-    public Optional<String> claim(Cid cid) {
-        return VersionClaims.owners(store, cid).stream()
-                .map(PinOwner::protection)
-                .findFirst();
     }
 }

@@ -11,29 +11,16 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.spi.cluster;
+package org.pinion.toolkit.internal;
 
-import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.Pin;
 
-/**
- * Writes and removes pins as {@link Pinset} does, with its threads and errors. A bundle that keeps pins for others uses {@link
- * org.pinion.spi.owner.PinOwners} instead.
- */
+/** Resolves the path of a pin as {@link org.pinion.spi.cluster.Pinset#pinPath} does, with its threads and errors. */
 @ProviderType
-public interface RequestedPinStore {
-    /** Adds a pin, or replaces the operator's terms of it. */
-    CompletionStage<Pin> write(Pin pin);
-
-    /** Removes a pin with its shards. */
-    CompletionStage<Pin> remove(Cid cid);
-
+@FunctionalInterface
+public interface PinPaths {
     /** The CID that a path leads to, unless a denylist blocks the path. */
     CompletionStage<Cid> resolve(String path);
-
-    /** The time to compare expiries with. It lags behind this peer's clock while that is ahead of the other peers'. */
-    Instant expiryClock();
 }
