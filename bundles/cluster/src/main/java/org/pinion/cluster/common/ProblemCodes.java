@@ -42,6 +42,9 @@ public final class ProblemCodes {
     /** A known peer has another network secret. */
     public static final String SECRET_DIFFERS = "secret-differs";
 
+    /** A peer of Pinion has another protocol version. */
+    public static final String PROTOCOL_DIFFERS = "protocol-differs";
+
     /** A member is less private than the cluster, and therefore holds no content. */
     public static final String PRIVACY_DIFFERS = "privacy-differs";
 

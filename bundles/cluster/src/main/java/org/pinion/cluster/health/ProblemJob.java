@@ -167,8 +167,8 @@ final class ProblemJob {
             since.put(new ProblemKey(peer, ProblemCodes.PEER_AWAY), when);
         });
         if (host.now() instanceof RoutedHost routed) {
-            routed.secretMismatches()
-                    .forEach((peer, text) -> all.put(new ProblemKey(peer, ProblemCodes.SECRET_DIFFERS), text));
+            routed.mismatches()
+                    .forEach((peer, mismatch) -> all.put(new ProblemKey(peer, mismatch.code()), mismatch.text()));
         }
     }
 

@@ -55,23 +55,23 @@ import org.pinion.libp2p.api.Traffic;
  */
 public final class RoutedHost implements Host {
     private final Host host;
-    private final Supplier<Map<PeerId, String>> secretMismatches;
+    private final Supplier<Map<PeerId, Mismatch>> mismatches;
     private volatile @Nullable Routing routing;
     private volatile @Nullable PeerConnector connector;
 
     /**
      * Wraps a host.
      *
-     * @param secretMismatches the known peers that have another network secret, each with an explanation
+     * @param mismatches the peers that have another network secret or protocol version
      */
-    public RoutedHost(Host host, Supplier<Map<PeerId, String>> secretMismatches) {
+    public RoutedHost(Host host, Supplier<Map<PeerId, Mismatch>> mismatches) {
         this.host = host;
-        this.secretMismatches = secretMismatches;
+        this.mismatches = mismatches;
     }
 
-    /** The known peers that cannot connect because they have another network secret, each with an explanation. */
-    public Map<PeerId, String> secretMismatches() {
-        return secretMismatches.get();
+    /** The peers that have another network secret or protocol version. */
+    public Map<PeerId, Mismatch> mismatches() {
+        return mismatches.get();
     }
 
     /** The connector that maintains this host's peerstore; null until the host is open. */

@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Dictionary;
+import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.cluster.common.ClusterLog;
+import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -123,6 +126,9 @@ final class RunningHost {
     static RunningHost open(
             BundleContext context, Dependencies dependencies, ClusterSettings settings, boolean prefersTls) {
         Host host = host(dependencies, settings, prefersTls);
+        ProtocolGate gate = new ProtocolGate(host, dependencies.executors);
+        // This listener ends with the host.
+        host.listen(gate);
         PubSub pubsub;
         try {
             acceptOtherSecrets(host, dependencies.secrets);
@@ -138,7 +144,7 @@ final class RunningHost {
         ClusterLog.listening(host.addresses().stream()
                 .map(address -> address.withPeerId(host.id()))
                 .toList());
-        RoutedHost routed = new RoutedHost(host, connector::secretMismatches);
+        RoutedHost routed = new RoutedHost(host, () -> mismatches(connector, gate));
         routed.setConnector(connector);
         List<ServiceRegistration<?>> services = new ArrayList<>();
         services.add(context.registerService(Host.class, routed, forCluster()));
@@ -149,6 +155,14 @@ final class RunningHost {
         configured.addAll(settings.bootstrap());
         connector.start(configured);
         return new RunningHost(context, routed, pubsub, connector, registration, services);
+    }
+
+    private static Map<PeerId, Mismatch> mismatches(PeerConnector connector, ProtocolGate gate) {
+        Map<PeerId, Mismatch> all = new HashMap<>(gate.mismatches());
+        connector
+                .secretMismatches()
+                .forEach((peer, text) -> all.put(peer, new Mismatch(ProblemCodes.SECRET_DIFFERS, text)));
+        return all;
     }
 
     /** Applies the settings that a running host can change, without dropping a connection. */
@@ -192,7 +206,7 @@ final class RunningHost {
                 .withSecret(secret)
                 .withListen(settings.listen())
                 .withAnnounce(settings.announce(), settings.noAnnounce())
-                .withVersions(Versions.AGENT, "")
+                .withVersions(Versions.AGENT, ProtocolGate.VERSION)
                 .withLimits(limits(settings), settings.dialPeerTimeout());
         if (prefersTls) {
             wanted = wanted.withSecureChannels(List.of(SecureChannel.TLS, SecureChannel.NOISE));

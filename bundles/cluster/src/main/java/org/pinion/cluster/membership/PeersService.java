@@ -137,11 +137,12 @@ final class PeersService implements Peers {
         for (PeerId member : listed(consensus.get())) {
             answers.put(member, ask(member));
         }
-        // Peers with another secret cannot be members, but this list is where an operator looks for a missing peer.
+        // Peers with another secret or protocol version cannot be reached, but this list is where an operator looks for
+        // a missing peer.
         if (this.host.now() instanceof RoutedHost routed) {
-            routed.secretMismatches()
-                    .forEach((peer, reason) -> answers.putIfAbsent(
-                            peer, CompletableFuture.completedFuture(PeerInfo.failed(peer, reason))));
+            routed.mismatches()
+                    .forEach((peer, mismatch) -> answers.put(
+                            peer, CompletableFuture.completedFuture(PeerInfo.failed(peer, mismatch.text()))));
         }
         ClusterMembership now = memberList.snapshot();
         now.current().stream()

@@ -34,6 +34,7 @@ import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.cluster.heartbeat.PingValue;
 import org.pinion.cluster.heartbeat.Pings;
 import org.pinion.cluster.host.FakeHost;
+import org.pinion.cluster.host.Mismatch;
 import org.pinion.cluster.host.RoutedHost;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -176,7 +177,8 @@ class ClusterHealthTest {
 
     @Test
     void aKnownPeerWithAnotherSecretIsNamedUntilItConnects() {
-        Map<PeerId, String> strangers = new HashMap<>(Map.of(peer(9), "secret differs; compare cluster.secret"));
+        Map<PeerId, Mismatch> strangers = new HashMap<>(
+                Map.of(peer(9), new Mismatch("secret-differs", "secret differs; compare cluster.secret")));
         fakes.host(new RoutedHost(new FakeHost(), () -> Map.copyOf(strangers)));
         watch.start();
         assertThat(health.problems()).singleElement().satisfies(problem -> {

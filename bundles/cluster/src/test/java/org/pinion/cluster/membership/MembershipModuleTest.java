@@ -29,6 +29,7 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.heartbeat.FakeIpfs;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.cluster.host.FakeHost;
+import org.pinion.cluster.host.Mismatch;
 import org.pinion.cluster.host.RoutedHost;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -119,7 +120,7 @@ class MembershipModuleTest {
 
     @Test
     void peersWithAnotherSecretAreListedWithThatAsTheirError() {
-        fakes.host(new RoutedHost(host, () -> Map.of(peer(5), "secret differs")));
+        fakes.host(new RoutedHost(host, () -> Map.of(peer(5), new Mismatch("secret-differs", "secret differs"))));
         assertThat(Fakes.drain(peers.list()))
                 .filteredOn(info -> info.id().equals(peer(5)))
                 .singleElement()

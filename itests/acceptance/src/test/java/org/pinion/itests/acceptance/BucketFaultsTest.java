@@ -309,13 +309,12 @@ class BucketFaultsTest {
                                 : writes + " writes");
             };
             try {
-                for (TestPeer peer : peers.cluster.peers()) {
-                    moreWrites.run();
-                    assertThat(peer.stop()).isZero();
-                    moreWrites.run();
-                    peers.cluster.awaitAllPeersSeenBy(
-                            peer.of(Program.distribution()).start());
-                }
+                moreWrites.run();
+                peers.cluster.peers().forEach(peer -> assertThat(peer.stop()).isZero());
+                peers.cluster
+                        .peers()
+                        .forEach(peer -> peer.of(Program.distribution()).startWithoutWaiting());
+                peers.cluster.peers().forEach(TestPeer::awaitReady);
                 moreWrites.run();
             } finally {
                 isDone.set(true);
@@ -323,14 +322,6 @@ class BucketFaultsTest {
             clients.forEach(CompletableFuture::join);
 
             peers.assertObjectsAfterGc(expected);
-            if (consensus.equals("crdt")) {
-                awaitCollection(peers);
-                peers.peer(0).stop();
-                peers.peer(0).of(Path.of(earlier)).start();
-                peers.retry("a write after a rollback", () -> peers.put(0, "rolled back", "new"));
-                expected.put("rolled back", "new");
-                peers.assertObjectsAfterGc(expected);
-            }
         }
     }
 

@@ -60,7 +60,8 @@ class StoredReleasesTest {
         "crdt-6667384f6, true, true",
         "raft-6667384f6, true, true"
     })
-    void aStoredPeerHasAllItsContentAndTakesItsOwnBackup(String archive, boolean hasBuckets, boolean hasPlugin) throws Exception {
+    void aStoredPeerHasAllItsContentAndTakesItsOwnBackup(String archive, boolean hasBuckets, boolean hasPlugin)
+            throws Exception {
         try (TestPeer unpacked = new TestPeer("old", Files.createDirectory(folder.resolve("peer")))) {
             peer = unpacked;
             start(archive);

@@ -45,8 +45,8 @@ import org.pinion.itests.testkit.TestPeer;
 import org.pinion.spi.privacy.PrivacyMarks;
 
 /**
- * The peers of a cluster are replaced while clients go on pinning: all together by a newer release, and one after the other by the
- * same. They keep their users, requests, names and trash.
+ * The peers of a cluster are replaced while clients go on pinning: by a newer release, whose first peer refuses the others until
+ * they follow, and one after the other by the same. They keep their users, requests, names and trash.
  */
 class UpgradeTest {
     /** The unpacked distribution of the last release. */
@@ -166,11 +166,20 @@ class UpgradeTest {
         clients.forEach(Thread::start);
         try {
             awaitMorePins(cluster);
-            upgraded.forEach(peer -> assertThat(peer.stop()).isZero());
-            if (upgraded.size() < cluster.peers().size()) {
-                awaitMorePins(cluster);
+            TestPeer first = upgraded.get(0);
+            assertThat(first.stop()).isZero();
+            awaitMorePins(cluster);
+            first.of(Program.distribution()).startWithoutWaiting();
+            List<TestPeer> others = upgraded.subList(1, upgraded.size());
+            if (!others.isEmpty()) {
+                Await.until(
+                        "the upgraded peer refuses the others",
+                        LIMIT,
+                        () -> first.log().contains("; stop all peers, upgrade them") ? "" : "not yet",
+                        cluster::logs);
+                others.forEach(peer -> assertThat(peer.stop()).isZero());
+                others.forEach(peer -> peer.of(Program.distribution()).startWithoutWaiting());
             }
-            upgraded.forEach(peer -> peer.of(Program.distribution()).startWithoutWaiting());
             upgraded.forEach(TestPeer::awaitReady);
             upgraded.forEach(cluster::awaitAllPeersSeenBy);
             awaitMorePins(cluster);
