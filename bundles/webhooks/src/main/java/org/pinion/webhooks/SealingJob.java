@@ -18,13 +18,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -47,8 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the rows of webhooks sealed, and hands copies to the members that do not get the sealing secrets. A row is in the clear only
- * while a member of an earlier release could otherwise not send its events. It has a lane of its own, because it waits for other peers. Any thread.
+ * Keeps the rows of webhooks sealed, and hands copies to the members that do not get the sealing secrets. It also seals the
+ * rows that are stored in the clear. It has a lane of its own, because it waits for other peers. Any thread.
  */
 final class SealingJob implements SealedValues {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.webhooks");
@@ -62,28 +59,22 @@ final class SealingJob implements SealedValues {
     private final LastingProblem locked;
     private volatile List<Problem> problems = List.of();
 
-    /** The IDs of the rows that were to be unsealed at the last step. A peer that is still joining must not cause that. */
-    private Set<String> toUnseal = Set.of();
-
     /** The IDs of the copies that had no row at the last step. A copy arrives before its row. */
     private Set<String> unusedCopies = Set.of();
 
     /** The rows that had a void secret at the last step. The removal that has voided it renews them itself, and must not be raced. */
     private List<WebhookRow> toRenew = List.of();
 
-    /** The other members that send webhooks: those that answered, those of release 986b243, and those that did not answer. */
-    private record Survey(Map<PeerId, KnownRows> rows, List<PeerId> earlier, List<PeerId> unknown) {
-        List<PeerId> takingCopies(boolean taking) {
-            return rows.entrySet().stream()
-                    .filter(peer -> peer.getValue().takesCopies() == taking)
-                    .map(Map.Entry::getKey)
-                    .toList();
+    /** The other members that send webhooks: those that answered, and those that did not. */
+    private record Survey(Map<PeerId, KnownRows> rows, List<PeerId> unknown) {
+        List<PeerId> answered() {
+            return List.copyOf(rows.keySet());
         }
 
-        List<PeerId> lockedOutOf(WebhookRow row, boolean takingCopies) {
-            return takingCopies(takingCopies).stream()
-                    .filter(peer ->
-                            Objects.requireNonNull(rows.get(peer)).locked().contains(row.id()))
+        List<PeerId> lockedOutOf(WebhookRow row) {
+            return rows.entrySet().stream()
+                    .filter(peer -> peer.getValue().locked().contains(row.id()))
+                    .map(Map.Entry::getKey)
                     .toList();
         }
     }
@@ -114,15 +105,11 @@ final class SealingJob implements SealedValues {
         return problems;
     }
 
-    /** Writes the row of a new or renewed target, and returns why it is not sealed; empty if it is. Blocks. */
-    Optional<String> add(WebhookTarget target) {
+    /** Writes the sealed row of a new or renewed target. Blocks. */
+    void add(WebhookTarget target) {
         Survey survey = survey();
-        Optional<String> obstacle = obstacle(survey);
-        services.targets().put(target.name(), obstacle.isPresent() ? WebhookRow.plain(target) : seal(target));
-        if (obstacle.isEmpty()) {
-            handOver(target, withoutSealingSecret(survey.takingCopies(true)));
-        }
-        return obstacle;
+        services.targets().put(target.name(), seal(target));
+        handOver(target, withoutSealingSecret(survey.answered()));
     }
 
     @Override
@@ -138,8 +125,7 @@ final class SealingJob implements SealedValues {
             return 0;
         }
         Survey survey = survey();
-        return (int)
-                sealed.stream().filter(row -> !rewrite(row, this::seal, survey)).count();
+        return (int) sealed.stream().filter(row -> !rewrite(row, survey)).count();
     }
 
     /** A peer that misses its copy reports the row as locked, and gets it at a later step. */
@@ -186,8 +172,7 @@ final class SealingJob implements SealedValues {
                 rows.stream()
                         .filter(row -> services.open(row).isEmpty())
                         .map(WebhookRow::id)
-                        .toList(),
-                true);
+                        .toList());
     }
 
     private Next review(JobRun run) {
@@ -208,12 +193,11 @@ final class SealingJob implements SealedValues {
                 .toList();
         if (services.targets().unwritable().isEmpty() && !(sealed.isEmpty() && plain.isEmpty())) {
             Survey survey = survey();
-            unsealIfNeeded(sealed, survey);
-            if (!plain.isEmpty() && survey.unknown.isEmpty() && obstacle(survey).isEmpty()) {
-                List<PeerId> needingCopies = withoutSealingSecret(survey.takingCopies(true));
+            if (!plain.isEmpty() && survey.unknown.isEmpty()) {
+                List<PeerId> needingCopies = withoutSealingSecret(survey.answered());
                 for (WebhookRow row : plain) {
                     services.open(row).ifPresent(target -> handOver(target, needingCopies));
-                    rewrite(row, this::seal, survey);
+                    rewrite(row, survey);
                 }
             }
             handOverMissing(sealed, survey);
@@ -238,39 +222,23 @@ final class SealingJob implements SealedValues {
 
     private void handOverMissing(List<WebhookRow> sealed, Survey survey) {
         List<PeerId> needingCopies = withoutSealingSecret(sealed.stream()
-                .flatMap(row -> survey.lockedOutOf(row, true).stream())
+                .flatMap(row -> survey.lockedOutOf(row).stream())
                 .distinct()
                 .toList());
         for (WebhookRow row : sealed) {
-            List<PeerId> peers = survey.lockedOutOf(row, true).stream()
+            List<PeerId> peers = survey.lockedOutOf(row).stream()
                     .filter(needingCopies::contains)
                     .toList();
             services.open(row).ifPresent(target -> handOver(target, peers));
         }
     }
 
-    private void unsealIfNeeded(List<WebhookRow> sealed, Survey survey) {
-        Set<String> needed = new HashSet<>();
-        for (WebhookRow row : sealed) {
-            obstacle(survey.earlier, survey.lockedOutOf(row, false)).ifPresent(reason -> {
-                needed.add(row.id());
-                if (toUnseal.contains(row.id()) && rewrite(row, WebhookRow::plain, survey)) {
-                    LOG.warn(
-                            "the URL and the secret of the {} are no longer sealed in the records, because {}",
-                            row,
-                            reason);
-                }
-            });
-        }
-        toUnseal = needed;
-    }
-
     /** A row that some peer lacks is left alone, because the write would undo a removal that has not arrived yet. */
-    private boolean rewrite(WebhookRow row, Function<WebhookTarget, WebhookRow> form, Survey survey) {
+    private boolean rewrite(WebhookRow row, Survey survey) {
         Optional<WebhookRow> rewritten = services.open(row)
                 .filter(target -> survey.rows.values().stream()
                         .allMatch(known -> known.ids().contains(row.id())))
-                .map(form)
+                .map(this::seal)
                 .filter(next -> services.targets().get(row.name()).equals(Optional.of(row)));
         rewritten.ifPresent(next -> services.targets().put(row.name(), next));
         return rewritten.isPresent();
@@ -283,36 +251,18 @@ final class SealingJob implements SealedValues {
                 .filter(member -> member.writes() && !member.peer().equals(services.self()))
                 .map(PeerNames.Member::peer)
                 .toList();
-        Survey survey = new Survey(new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
+        Survey survey = new Survey(new TreeMap<>(), new ArrayList<>());
         names.members().stream()
                 .filter(peer -> trust.isTrusted(peer) && !names.isAlive(peer))
                 .forEach(survey.unknown::add);
         for (PeerOutcome<KnownRows> outcome : services.queries().askAll(live, WebhookProtocol.ROWS, Query.EMPTY)) {
             PeerId peer = outcome.peer();
             outcome.response().ifPresent(known -> survey.rows.put(peer, known));
-            PeerOutcome<?> last = outcome;
-            if (outcome.kind() == PeerOutcome.Kind.UNSUPPORTED) {
-                // A peer of IPFS Cluster does not answer this either.
-                last = services.queries().ask(peer, WebhookProtocol.STATUS, Query.EMPTY);
-                last.response().ifPresent(status -> survey.earlier.add(peer));
-            }
-            if (last.isUnknown()) {
+            if (outcome.isUnknown()) {
                 survey.unknown.add(peer);
             }
         }
         return survey;
-    }
-
-    private Optional<String> obstacle(Survey survey) {
-        return obstacle(survey.earlier, survey.takingCopies(false));
-    }
-
-    /** Why a row cannot be sealed, if peers of release 986b243 and peers that take no copies have to read it. */
-    private Optional<String> obstacle(List<PeerId> earlier, List<PeerId> readers) {
-        PeerNames names = services.parts().of(PeerNames.class).get();
-        return Stream.concat(earlier.stream(), withoutSealingSecret(readers).stream())
-                .findFirst()
-                .map(peer -> names.name(peer) + " runs an earlier release; upgrade it");
     }
 
     private List<PeerId> withoutSealingSecret(List<PeerId> peers) {

@@ -212,15 +212,13 @@ final class WebhookEndpoints {
             throw new HttpStatusException(
                     409, "the cluster has " + Webhooks.MAX_TARGETS + " webhooks, the limit; remove one first");
         }
-        String storage = webhooks.sealing()
-                .add(target)
-                .map(reason ->
-                        "Warning: the URL and the secret are not sealed in the records, because " + reason + ". ")
-                .orElse(
-                        "To restore the webhook from a backup, keep the output of \"ipfs-cluster-ctl secrets recovery\". ");
+        webhooks.sealing().add(target);
         // The record's listeners may be notified after this response, and the caller's next pin must not be missed.
         webhooks.targetsChanged();
-        return withSecret(target, storage + (creator.isOperator() ? "" : creator.hint("This webhook") + " "));
+        return withSecret(
+                target,
+                "To restore the webhook from a backup, keep the output of \"ipfs-cluster-ctl secrets recovery\". "
+                        + (creator.isOperator() ? "" : creator.hint("This webhook") + " "));
     }
 
     NewWebhook secret(String name) {

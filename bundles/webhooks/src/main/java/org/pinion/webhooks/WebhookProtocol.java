@@ -35,11 +35,8 @@ final class WebhookProtocol {
 
     private WebhookProtocol() {}
 
-    /** The IDs of the targets in a peer's records, and of those among them that it cannot decrypt. Release 0.1.0 takes no copies. */
-    record KnownRows(
-            List<String> ids,
-            List<String> locked,
-            @DocumentField(optional = true) boolean takesCopies) {}
+    /** The IDs of the targets in a peer's records, and of those among them that it cannot decrypt. */
+    record KnownRows(List<String> ids, List<String> locked) {}
 
     /** The URL and the secret of the target with an ID, for a peer that cannot decrypt them. */
     record Copy(String target, String url, String secret) {

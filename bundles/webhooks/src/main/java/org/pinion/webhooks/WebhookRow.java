@@ -28,8 +28,7 @@ import org.pinion.toolkit.table.Table;
 /**
  * The record of a {@link WebhookTarget}: ID, time, events, URL, secret, creator and epoch on a line each. The last two are left out
  * for the operator and the first epoch. Later releases may add lines. A sealed row has
- * {@code sealed} in place of the URL, and both sealed lines in base64 in place of the secret. Release 986b243 skips such a row, and keeps
- * its queue.
+ * {@code sealed} in place of the URL, and both sealed lines in base64 in place of the secret.
  */
 record WebhookRow(
         String name,
@@ -45,18 +44,6 @@ record WebhookRow(
             .skipUnreadable();
 
     private static final String SEALED = "sealed";
-
-    static WebhookRow plain(WebhookTarget target) {
-        return new WebhookRow(
-                target.name(),
-                target.id(),
-                target.createdMillis(),
-                target.events(),
-                target.url().toString(),
-                target.secret(),
-                target.creator(),
-                target.epoch());
-    }
 
     static WebhookRow sealed(WebhookTarget target, Sealer sealer) {
         byte[] sealed =

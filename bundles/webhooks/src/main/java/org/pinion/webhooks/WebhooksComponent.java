@@ -86,7 +86,6 @@ public final class WebhooksComponent {
                         .filter(row -> row.creator().revocations().contains(revocation) && !services.hasEnded(row))
                         .map(WebhookRow::toString)
                         .toList());
-        // This comes first, because a peer that answers only the others counts as one of release 986b243.
         services.queries()
                 .answer(
                         WebhookProtocol.ROWS,

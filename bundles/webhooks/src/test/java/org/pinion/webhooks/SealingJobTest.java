@@ -35,7 +35,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.toolkit.credential.Creator;
 import org.pinion.toolkit.internal.SecretReplacement;
 
-/** The URL and the secret of a webhook are sealed in the records unless a peer of an earlier release could then not send its events. */
+/** The URL and the secret of a webhook are sealed in the records. */
 class SealingJobTest {
     private final Receiver receiver = new Receiver();
     private final WebhookCluster cluster;
@@ -86,23 +86,22 @@ class SealingJobTest {
     }
 
     @Test
-    void aRowIsSealedAfterTheLastUpgradeAndUnsealedAfterARollback() {
-        second.isEarlier = true;
-        assertThat(add()).contains("not sealed", "earlier release");
-        String plain = row();
+    void aRowThatIsStoredInTheClearIsSealedAndKeepsItsTarget() {
+        add();
+        String[] lines = row().split("\n", -1);
+        String plain = String.join("\n", lines[0], lines[1], lines[2], receiver.url(), receiver.secret);
+        cluster.records.put("webhooks", "ci", plain.getBytes(StandardCharsets.UTF_8));
 
-        second.isEarlier = false;
         await("the row is sealed", () -> !row().contains(receiver.secret));
 
-        second.isEarlier = true;
-        await("the row is as before", () -> row().equals(plain));
+        assertSecondDeliversAlone();
     }
 
     @Test
     void aPeerThatGetsNoSealingSecretDeliversFromItsCopyAlsoAfterARestart() {
         cluster.trustsEverybody = true;
 
-        assertThat(add()).doesNotContain("not sealed");
+        add();
         assertThat(row()).doesNotContain("hunter2", receiver.secret);
         second.stop();
         second.start();
@@ -125,17 +124,6 @@ class SealingJobTest {
         assertThat(copies.ids(2)).hasSize(1);
         second.endpoints().remove("ci");
         Await.until("no copy is left", Duration.ofSeconds(30), () -> String.join(" ", copies.ids(1)), () -> "");
-    }
-
-    @Test
-    void aRowIsInTheClearForAPeerOfTheLastReleaseThatGetsNoSealingSecret() {
-        cluster.trustsEverybody = true;
-        second.takesNoCopies = true;
-        assertThat(add()).contains("not sealed", "earlier release");
-
-        second.takesNoCopies = false;
-        await("the row is sealed", () -> !row().contains(receiver.secret));
-        assertSecondDeliversAlone();
     }
 
     @Test

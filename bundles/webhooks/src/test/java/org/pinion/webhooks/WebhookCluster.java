@@ -140,12 +140,6 @@ final class WebhookCluster implements AutoCloseable {
         private volatile @Nullable WebhooksComponent component;
         private volatile @Nullable SealingComponent keyring;
 
-        /** Whether it answers only the queries of release 986b243. */
-        volatile boolean isEarlier;
-
-        /** Whether it describes its rows as release 0.1.0 does. */
-        volatile boolean takesNoCopies;
-
         Peer(PeerId id) {
             this.id = id;
             services.put(Datastore.class, new TrackerFakes.Store());
@@ -205,21 +199,14 @@ final class WebhookCluster implements AutoCloseable {
                     .filter(peer -> peer.id.equals(arguments[0]))
                     .findFirst()
                     .orElseThrow();
-            if (other.isEarlier && arguments[1].equals("webhooks.rows")) {
-                throw new ClusterException(ErrorCode.NOT_SUPPORTED, "unknown query");
-            }
             Map<String, Object> request = new HashMap<>();
             ((Map<?, ?>) arguments[2]).forEach((key, value) -> request.put(key.toString(), value));
-            Map<String, Object> response = other.all(QueryHandler.class)
+            return other.all(QueryHandler.class)
                     .filter(handler -> handler.name().equals(arguments[1]) && !isolated && !other.isolated)
                     .findFirst()
                     .orElseThrow(() -> new ClusterException(ErrorCode.UNAVAILABLE, "unreachable"))
                     .answer(id, request)
                     .next();
-            if (other.takesNoCopies && arguments[1].equals("webhooks.rows")) {
-                return Map.of("ids", response.get("ids"), "locked", response.get("locked"));
-            }
-            return response;
         }
 
         <T> Stream<T> all(Class<T> type) {

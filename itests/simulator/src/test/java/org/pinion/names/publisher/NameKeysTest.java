@@ -109,7 +109,7 @@ class NameKeysTest extends NamesFixture {
         second.publish("one");
         cluster.run(Duration.ofMinutes(1));
         assertThat(peers).map(NameKeysTest::hasSecrets).containsExactly(true, true, false);
-        assertRefusesThird("names.secrets", Map.of("secrets", List.of(Map.of("secret", new byte[32]))));
+        assertRefusesThird("keyring.handover", Map.of("secrets", List.of(Map.of("secret", new byte[32]))));
     }
 
     @Test

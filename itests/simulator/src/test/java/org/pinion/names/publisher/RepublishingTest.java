@@ -17,25 +17,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
-import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.names.RoutingDisabledException;
-import org.pinion.spi.query.PeerQueries;
 import org.pinion.toolkit.job.JobRun;
 
 /** Which peer signs and sends records when one of them cannot. */
 class RepublishingTest extends NamesFixture {
-    private Map<String, Object> statusOf(Peer peer) {
-        return SimulatedCluster.await(third.machine
-                .get(PeerQueries.class)
-                .call(peer.machine.id, "names.status", Map.of(), Duration.ofSeconds(5)));
-    }
 
     private void assertRenewedAt(Peer peer, Object path) {
         Instant expiry = peer.record(path).validUntil();
@@ -67,14 +59,12 @@ class RepublishingTest extends NamesFixture {
     }
 
     @Test
-    void aFullPeerTellsAnEarlierReleaseNotToLeaveTheWorkToItButStillSignsOnRequest() {
+    void aFullPeerStillSignsOnRequest() {
         cluster.peers.forEach(peer -> peer.trusts = other -> true);
         Object path = first.publish("one").get("path");
-        assertThat(statusOf(first)).containsEntry("active", true).containsKey("secrets");
 
         first.machine.diskFull = true;
         awaitPings();
-        assertThat(statusOf(first)).containsEntry("active", false);
         assertThat(second.publish("two", "replication-min=1", "replication-max=2")
                         .get("path"))
                 .isEqualTo(path);

@@ -116,12 +116,6 @@ final class NameJobs implements ProblemSource {
         signing.add(store.all().stream().map(VersionHistory::name).toList());
     }
 
-    /** Whether this peer is eligible for the shared jobs, and their last writes succeeded. */
-    boolean isWorking() {
-        return signing.job().isAssigned()
-                && failure(signing.job(), versions.job()).isEmpty();
-    }
-
     private static Optional<String> failure(Job... jobs) {
         return Stream.of(jobs)
                 .filter(Job::isAssigned)

@@ -156,7 +156,6 @@ public final class NamesComponent {
         parts.provide(RestoreRule.class, new NameRestore(store));
         parts.provide(SealedValues.class, new SealedKeys(store, signer));
         signer.answer();
-        peers.answer(() -> jobs.ifBuilt().map(NameJobs::isWorking).orElseGet(follower::isEligible));
         parts.provide(EndpointProvider.class, new Dormant<>(this::endpoints)::get);
         Part<Datastore> datastore = parts.of(Datastore.class);
         datastore.listen(() -> {

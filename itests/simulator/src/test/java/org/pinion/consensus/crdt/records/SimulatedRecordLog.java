@@ -162,7 +162,7 @@ public final class SimulatedRecordLog {
     }
 
     private RecordProtocol.Page pageFor(PeerId reader, LogPosition position) {
-        return RecordProtocol.Page.decode(log.pageFor(reader, position).encode(RecordProtocol.ID_WITH_COMMITS));
+        return RecordProtocol.Page.decode(log.pageFor(reader, position).encode());
     }
 
     /** The stream from a peer has ended, so the next one begins with a page. */

@@ -214,13 +214,16 @@ final class ClusterKeyring implements Sealer, Keyring {
                             + "\"; start that bundle, or run the command at a peer that has it");
         }
         exchange();
-        List<PeerId> unready = exchange.unableToRotate();
+        List<PeerId> unready = others().stream()
+                .filter(other -> other.receives() && !other.online())
+                .map(Holder::peer)
+                .toList();
         if (!unready.isEmpty()) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE,
                     "the recovery secret was not rotated, because "
                             + unready.stream().map(members.get()::name).collect(Collectors.joining(", "))
-                            + " is offline or runs release 0.1.0 or earlier; start, upgrade or remove it first");
+                            + " is offline; start or remove it first");
         }
         secrets.store(List.of(current().successor()));
         records.write();

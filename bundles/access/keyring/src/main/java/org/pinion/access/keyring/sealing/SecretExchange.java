@@ -43,16 +43,8 @@ final class SecretExchange {
     private static final Query<Inventory, Offer> OFFER =
             new Query<>("keyring.secrets", Inventory.class, Offer.class, TIMEOUT);
 
-    /** A peer that does not answer this would wrap a rotated secret with the former one. */
-    private static final Query<Query.Empty, Query.Empty> ROTATES =
-            new Query<>("keyring.rotates", Query.Empty.class, Query.Empty.class, TIMEOUT);
-
-    /** Release 986b243 knows only these two queries. */
-    private static final Query<Query.Empty, Status> STATUS =
-            new Query<>("names.status", Query.Empty.class, Status.class, TIMEOUT);
-
-    private static final Query<Handover, Status> HANDOVER =
-            new Query<>("names.secrets", Handover.class, Status.class, TIMEOUT);
+    private static final Query<Handover, Inventory> HANDOVER =
+            new Query<>("keyring.handover", Handover.class, Inventory.class, TIMEOUT);
 
     private final PeerId self;
     private final SealingSecrets secrets;
@@ -75,8 +67,6 @@ final class SecretExchange {
     /** The IDs of a peer's secrets, whether it exchanges secrets with the caller, and those that the caller lacks. */
     private record Offer(List<String> ids, boolean exchanges, List<Secret> secrets) {}
 
-    private record Status(boolean active, List<String> secrets) {}
-
     private record Handover(List<Secret> secrets) {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -93,7 +83,6 @@ final class SecretExchange {
 
     /** Answers the other peers from now on. */
     void answer() {
-        queries.answer(ROTATES, (caller, request) -> Query.EMPTY);
         queries.answer(
                 OFFER,
                 (caller, request) ->
@@ -103,8 +92,7 @@ final class SecretExchange {
                 throw new ClusterException(ErrorCode.FORBIDDEN, "this peer takes no secrets from " + caller);
             }
             store(request.secrets());
-            // Release 986b243 hands secrets only to peers that have told it that they are active.
-            return new Status(true, List.copyOf(secrets.ids()));
+            return new Inventory(List.copyOf(secrets.ids()));
         });
     }
 
@@ -146,9 +134,9 @@ final class SecretExchange {
         next.ids.forEach(
                 (peer, ids) -> lacked.put(peer, next.refusing.contains(peer) ? List.of() : lackedBy(peer, ids)));
         lacked.values().removeIf(List::isEmpty);
-        note(
-                next,
-                queries.askEach(lacked.keySet(), HANDOVER, peer -> new Handover(lacked.getOrDefault(peer, List.of()))));
+        queries.askEach(lacked.keySet(), HANDOVER, peer -> new Handover(lacked.getOrDefault(peer, List.of())))
+                .forEach(outcome ->
+                        outcome.response().ifPresent(held -> next.ids.put(outcome.peer(), Set.copyOf(held.ids()))));
         survey.updateAndGet(last -> last.round > next.round ? last : next);
         // This comes last, so that a peer with a full disk still hands its own secrets over.
         store(received);
@@ -171,30 +159,7 @@ final class SecretExchange {
                 }
             });
         }
-        note(next, queries.askAll(next.unsupported, STATUS, Query.EMPTY));
-        next.unsupported.removeAll(next.ids.keySet());
         return received;
-    }
-
-    private static void note(Survey next, List<PeerOutcome<Status>> outcomes) {
-        outcomes.forEach(outcome ->
-                outcome.response().ifPresent(status -> next.ids.put(outcome.peer(), Set.copyOf(status.secrets()))));
-    }
-
-    /** The members that get this peer's secrets and do not confirm that they support a rotation. Blocks for a few seconds at most. */
-    List<PeerId> unableToRotate() {
-        return queries
-                .askAll(
-                        others().stream()
-                                .filter(Keyring.Holder::receives)
-                                .map(Keyring.Holder::peer)
-                                .toList(),
-                        ROTATES,
-                        Query.EMPTY)
-                .stream()
-                .filter(outcome -> outcome.response().isEmpty())
-                .map(PeerOutcome::peer)
-                .toList();
     }
 
     /** See {@link Keyring#others}. */

@@ -142,11 +142,6 @@ public final class FollowJob implements AutoCloseable {
         job.wake();
     }
 
-    /** Whether this peer is eligible for shared jobs. Never blocks. */
-    public boolean isEligible() {
-        return job.candidates().contains(self);
-    }
-
     /** Each follow that is not up to date, with the reason, if this peer polls them. Never blocks. */
     public List<String> failures() {
         return store.all().stream()

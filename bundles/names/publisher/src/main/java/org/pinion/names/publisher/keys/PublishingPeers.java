@@ -13,64 +13,31 @@
  */
 package org.pinion.names.publisher.keys;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.json.document.DocumentField;
 import org.pinion.names.common.store.NameKey;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.Keyring;
-import org.pinion.toolkit.query.Queries;
-import org.pinion.toolkit.query.Query;
 
 /** Knows which peers take part in publishing, and which of them can decrypt a key. Thread-safe. */
 public final class PublishingPeers {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final Query<Query.Empty, Status> STATUS =
-            new Query<>("names.status", Query.Empty.class, Status.class, TIMEOUT);
-
     private final PeerId self;
     private final Part<Keyring> keyring;
     private final Part<PeerNames> members;
-    private final Queries queries;
     private final NameStore store;
-
-    /**
-     * A peer takes part if it is {@code active} or on {@code standby}. Release 986b243 reads only the former, and leaves all work to the
-     * active peer with the lowest ID, so a peer that is unfit for the work must not claim to be active.
-     */
-    private record Status(
-            boolean active,
-            List<String> secrets,
-            @DocumentField(optional = true) boolean standby) {}
 
     /** Looks its services up when they are needed. */
     public PublishingPeers(PeerId self, NameStore store, Parts parts) {
         this.self = self;
         keyring = parts.of(Keyring.class);
         members = parts.of(PeerNames.class);
-        queries = new Queries(parts);
         this.store = store;
-    }
-
-    /** Answers peers of release 986b243 from now on. {@code isWorking} says whether this peer's shared jobs run and succeed. */
-    public void answer(BooleanSupplier isWorking) {
-        queries.answer(STATUS, (caller, request) -> status(isWorking.getAsBoolean()));
-    }
-
-    private Status status(boolean isWorking) {
-        boolean takesPart = takesPart();
-        boolean isFit = isWorking
-                && members.get().live().stream()
-                        .noneMatch(member -> member.peer().equals(self) && member.full());
-        return new Status(takesPart && isFit, List.copyOf(keyring.get().ids()), takesPart && !isFit);
     }
 
     /** Whether this peer may change names. */
