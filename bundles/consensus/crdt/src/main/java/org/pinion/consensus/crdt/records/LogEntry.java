@@ -29,8 +29,8 @@ import org.pinion.ipld.multiformats.Varint;
  * | flags: 1 grouped, 2 superseded | u64 epoch | varint sequence number | varint n | origin (n bytes) | {@link RecordChange} |
  * </pre>
  *
- * @param dot the position of its commit in the log of its author, which is the same on all peers; {@link LogPosition#START} if it comes
- *     from a peer of release 0.3.0, whose reader then counts as its author
+ * @param dot the position of its commit in the log of its author, which is the same on all peers; {@link LogPosition#START} if it has
+ *     none, and then the peer that merges it counts as its author
  * @param grouped whether its commit has further changes. They are its neighbours with the same dot.
  * @param superseded whether this log has a later version of the record, and keeps this one only so that its commit stays whole
  * @param origin the peer that it came from while it is provisional; null once it is final

@@ -150,18 +150,9 @@ final class LogProgress {
 
     /** Completes when another peer's log has been merged up to an end, and fails after the timeout. */
     CompletableFuture<Void> awaitMerged(PeerId source, End wanted, Duration timeout) {
-        return wanted.isReachedBy(null) ? CompletableFuture.completedFuture(null) : await(source, wanted, timeout);
-    }
-
-    /** Completes when {@link #hasReachedEnd} holds, and fails after the timeout. */
-    CompletableFuture<Void> awaitAnyEnd(PeerId source, Duration timeout) {
-        return await(source, End.NONE, timeout);
-    }
-
-    private CompletableFuture<Void> await(PeerId source, End wanted, Duration timeout) {
         Wait wait = new Wait(source, wanted, new CompletableFuture<>());
         synchronized (this) {
-            if (hasReachedEnd(source) && hasMerged(source, wanted)) {
+            if (hasMerged(source, wanted)) {
                 return CompletableFuture.completedFuture(null);
             }
             ClusterException stall = stalls.get(source);

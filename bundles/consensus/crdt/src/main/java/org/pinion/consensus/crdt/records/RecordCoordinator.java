@@ -98,7 +98,7 @@ final class RecordCoordinator {
         }
     }
 
-    /** As {@link org.pinion.spi.records.RecordCommits#barrier}. Members of release 0.3.0 serve no remote reads, so a peer that is behind then waits for their logs. */
+    /** As {@link org.pinion.spi.records.RecordCommits#barrier}. */
     CompletionStage<RecordReader> barrier(RecordReader local) {
         Supplier<CompletionStage<RecordReader>> caughtUp =
                 () -> majority().catchUp().thenApply(done -> local);

@@ -82,8 +82,8 @@ final class RecordMajority {
     /** A barrier names the present epoch of its peer, so that it need not wait for the echo of that peer's own pages. */
     record Reader(@DocumentField(optional = true) @Nullable Long epoch) {}
 
-    /** {@code provisional} says that the changes become final only by {@link #CONFIRM}. Release 0.3.0 leaves it out. */
-    record Stored(@DocumentField(optional = true) @Nullable Boolean provisional) {}
+    /** {@code provisional} says that the changes become final only by {@link #CONFIRM}. */
+    record Stored(boolean provisional) {}
 
     /** The encoded entries of whole commits, for a member whose disk refuses the changes before them. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -179,10 +179,7 @@ final class RecordMajority {
                 .toList()));
     }
 
-    /**
-     * Completes when this peer has merged the log of another up to its present end. A peer of 0.2.0 does not tell its end, so any end will do.
-     * It acknowledges no commit either, so a majority that includes it also includes another member that has.
-     */
+    /** Completes when this peer has merged the log of another up to its present end. */
     CompletionStage<Void> mergeLogOf(PeerId peer) {
         return mergeLogOf(peer, true);
     }
@@ -190,10 +187,7 @@ final class RecordMajority {
     private CompletionStage<Void> mergeLogOf(PeerId peer, boolean withEcho) {
         LogProgress own = Objects.requireNonNullElseGet(log.now(), log::joined).progress();
         return queries.send(peer, END, new Reader(withEcho ? null : own.end().nextEpoch()))
-                .thenCompose(
-                        outcome -> outcome.kind() == PeerOutcome.Kind.UNSUPPORTED && voters.predatesMajorities(peer)
-                                ? own.awaitAnyEnd(peer, TIMEOUT)
-                                : own.awaitMerged(peer, outcome.orThrow(), TIMEOUT));
+                .thenCompose(outcome -> own.awaitMerged(peer, outcome.orThrow(), TIMEOUT));
     }
 
     /** Completes when another peer has merged this one's log up to its present end. */
@@ -278,14 +272,14 @@ final class RecordMajority {
         }
 
         private void note(Stored response) {
-            hasProvisional = Boolean.TRUE.equals(response.provisional);
+            hasProvisional = response.provisional;
         }
 
         CompletionStage<Void> catchUp() {
             return barriers.join();
         }
 
-        /** The acknowledgement of a page is enough, unless the member is full, has provisional changes or runs an earlier release. */
+        /** The acknowledgement of a page is enough, unless the member is full or has provisional changes. */
         CompletionStage<Void> sendLog(LogProgress.End end) {
             if (hasProvisional) {
                 return writes.join();

@@ -17,36 +17,17 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.pinion.consensus.common.RecordChange;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.Varint;
 
 /**
- * The messages with which a peer follows the change log of another. Up to {@link #ID_WITH_COMMITS}, requests and
- * responses alternate on one stream, each with
- * a varint length. The first request is answered at once, and a later one when there are changes or after {@link #HEARTBEAT}.
+ * The messages with which a peer follows the change log of another, each with a varint length. The reader sends one request, and then an
+ * {@link Acknowledgement} for each page that asks for it. A page is sent at once, and then when there are changes or after {@link #HEARTBEAT}.
  *
- * <pre>
- * request  = u64 epoch | u64 sequence number | cluster name
- * response = 0 | u64 epoch | u64 sequence number | change*        or one byte that refuses the reader
- * </pre>
- *
- * On a stream of {@link #ID_WITH_ORIGINS}, a page with provisional changes begins with 3, and each of its changes follows its origin:
- * a varint length and a peer ID. The length is 0 for a final change. On a stream of {@link #ID_WITH_COMMITS}, every page begins with 4, and has
- * a byte of flags and {@linkplain LogEntry entries} after its position.
+ * @spec bundles/state/cluster-records.md "Wire format"
  */
 final class RecordProtocol {
-    static final String ID = "/pinion/crdt-records/1.0.0";
-    static final String ID_WITH_ORIGINS = "/pinion/crdt-records/1.1.0";
-    static final String ID_WITH_COMMITS = "/pinion/crdt-records/1.2.0";
-
-    /** Its pages need no request: the reader sends one, and then an {@link Acknowledgement} for each page that asks for it. */
-    static final String ID_WITH_PUSHES = "/pinion/crdt-records/1.3.0";
-
-    /** All versions, the preferred one first. */
-    static final List<String> IDS = List.of(ID_WITH_PUSHES, ID_WITH_COMMITS, ID_WITH_ORIGINS, ID);
+    static final String ID = "/pinion/crdt-records/1.3.0";
 
     static final Duration HEARTBEAT = Duration.ofSeconds(30);
 
@@ -56,11 +37,9 @@ final class RecordProtocol {
     /** An entry is less than five times as long as the smallest change counts for, and the largest commit takes less than 300 KiB. */
     static final int MAX_MESSAGE_BYTES = 8 * PAGE_BYTES;
 
-    static final byte PAGE = 0;
     static final byte UNTRUSTED = 1;
     static final byte OTHER_CLUSTER = 2;
-    private static final byte PAGE_WITH_ORIGINS = 3;
-    private static final byte PAGE_WITH_COMMITS = 4;
+    private static final byte PAGE = 4;
     private static final int LAST = 1;
     private static final int SKIPS_DELETIONS = 2;
     private static final int WANTS_ACKNOWLEDGEMENT = 4;
@@ -68,13 +47,13 @@ final class RecordProtocol {
 
     private RecordProtocol() {}
 
-    /** Marks an encoded page of {@link #ID_WITH_PUSHES}. */
+    /** Marks an encoded page. */
     static void askForAcknowledgement(byte[] page) {
         page[FLAGS_OFFSET] |= WANTS_ACKNOWLEDGEMENT;
     }
 
     static boolean wantsAcknowledgement(byte[] page) {
-        return page[0] == PAGE_WITH_COMMITS && (page[FLAGS_OFFSET] & WANTS_ACKNOWLEDGEMENT) != 0;
+        return (page[FLAGS_OFFSET] & WANTS_ACKNOWLEDGEMENT) != 0;
     }
 
     /** What a reader has done with a page. The codes are in the order of the constants. */
@@ -136,51 +115,24 @@ final class RecordProtocol {
      * @param skipsDeletions whether the reader may have records whose tombstones the log no longer has
      */
     record Page(LogPosition position, List<LogEntry> entries, boolean isLast, boolean skipsDeletions) {
-        /** Encodes the page for a stream of one of the {@link #IDS}. */
-        byte[] encode(String protocol) {
+        byte[] encode() {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            if (protocol.equals(ID_WITH_COMMITS) || protocol.equals(ID_WITH_PUSHES)) {
-                out.write(PAGE_WITH_COMMITS);
-                out.writeBytes(position.encode());
-                out.write((isLast ? LAST : 0) | (skipsDeletions ? SKIPS_DELETIONS : 0));
-                entries.forEach(entry -> entry.writeTo(out));
-                return out.toByteArray();
-            }
-            boolean withOrigins =
-                    protocol.equals(ID_WITH_ORIGINS) && entries.stream().anyMatch(entry -> entry.origin() != null);
-            out.write(withOrigins ? PAGE_WITH_ORIGINS : PAGE);
+            out.write(PAGE);
             out.writeBytes(position.encode());
-            for (LogEntry entry : entries) {
-                if (withOrigins) {
-                    LogEntry.writeOrigin(entry.origin(), out);
-                }
-                out.writeBytes(entry.change().encode());
-            }
+            out.write((isLast ? LAST : 0) | (skipsDeletions ? SKIPS_DELETIONS : 0));
+            entries.forEach(entry -> entry.writeTo(out));
             return out.toByteArray();
         }
 
         /** Throws {@link IllegalArgumentException} if it is malformed. */
         static Page decode(byte[] message) {
             ByteBuffer in = ByteBuffer.wrap(message);
-            int kind = in.hasRemaining() ? in.get() : -1;
-            if (kind != PAGE && kind != PAGE_WITH_ORIGINS && kind != PAGE_WITH_COMMITS) {
+            if (!in.hasRemaining() || in.get() != PAGE) {
                 throw new IllegalArgumentException("the response is empty or of an unknown kind");
             }
             LogPosition position = LogPosition.decode(in);
-            if (kind == PAGE_WITH_COMMITS) {
-                int flags = Varint.readInt(in, Byte.MAX_VALUE);
-                return new Page(position, LogEntry.decodeAll(in), (flags & LAST) != 0, (flags & SKIPS_DELETIONS) != 0);
-            }
-            List<LogEntry> entries = new ArrayList<>();
-            while (in.hasRemaining()) {
-                PeerId origin = kind == PAGE ? null : LogEntry.readOrigin(in);
-                entries.add(LogEntry.single(RecordChange.decode(in), origin));
-            }
-            return new Page(
-                    position,
-                    entries,
-                    entries.stream().mapToLong(entry -> entry.change().bytes()).sum() < PAGE_BYTES,
-                    false);
+            int flags = Varint.readInt(in, Byte.MAX_VALUE);
+            return new Page(position, LogEntry.decodeAll(in), (flags & LAST) != 0, (flags & SKIPS_DELETIONS) != 0);
         }
     }
 }

@@ -175,7 +175,7 @@ final class RecordReceiver {
         }
 
         void connect() {
-            CompletionStage<Stream> opening = host.newStream(peer, RecordProtocol.IDS);
+            CompletionStage<Stream> opening = host.newStream(peer, List.of(RecordProtocol.ID));
             attempt = opening;
             rewinds = session.log().progress().rewinds();
             askedMeanwhile = false;
@@ -208,9 +208,7 @@ final class RecordReceiver {
                         if (page == null) {
                             return;
                         }
-                        if (!stream.protocol().equals(RecordProtocol.ID_WITH_PUSHES)) {
-                            request(stream, page.position());
-                        } else if (RecordProtocol.wantsAcknowledgement(message)) {
+                        if (RecordProtocol.wantsAcknowledgement(message)) {
                             MessageWriter.write(
                                     stream,
                                     new RecordProtocol.Acknowledgement(page.position(), stateOf(page)).encode());
@@ -241,7 +239,7 @@ final class RecordReceiver {
                 connect();
                 return null;
             }
-            if (message.length == 1 && message[0] != RecordProtocol.PAGE) {
+            if (message.length == 1) {
                 end(message[0] == RecordProtocol.UNTRUSTED ? Outcome.UNTRUSTED : Outcome.OTHER_CLUSTER);
                 if (askedMeanwhile) {
                     retry(peer);

@@ -57,7 +57,7 @@ final class RecordReplica {
         this.feed = feed;
         sender = new RecordSender(session);
         receiver = new RecordReceiver(session, host, this::changed);
-        RecordProtocol.IDS.forEach(protocol -> host.handle(protocol, this::accept));
+        host.handle(RecordProtocol.ID, this::accept);
         hostEvents = host.listen(new HostListener() {
             @Override
             public void peerIdentified(PeerInfo info) {
@@ -160,7 +160,7 @@ final class RecordReplica {
         timer.cancel();
         baseTimer.cancel();
         hostEvents.close();
-        RecordProtocol.IDS.forEach(host::unhandle);
+        host.unhandle(RecordProtocol.ID);
         sender.close();
         receiver.close();
     }

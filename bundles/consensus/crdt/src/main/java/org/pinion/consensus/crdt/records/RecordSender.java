@@ -74,7 +74,7 @@ final class RecordSender {
     /** Sends a reader the log up to an end without delay. Thread-safe. */
     void sendNow(PeerId reader, LogProgress.End end) {
         Subscriber subscriber = subscribers.get(reader);
-        if (subscriber != null && subscriber.isPushed && !end.isReachedBy(subscriber.sent)) {
+        if (subscriber != null && !end.isReachedBy(subscriber.sent)) {
             session.lane().executeAlways(() -> subscriber.sendThrough(end.sequence()));
         }
     }
@@ -111,13 +111,10 @@ final class RecordSender {
         private final Stream stream;
         private final MessageReader reader;
 
-        /** Otherwise the reader runs an earlier release, and requests each page. */
-        private final boolean isPushed;
-
         /** The writers that wait for an acknowledgement, by the end of the log that they need. */
         private final NavigableMap<Long, CompletableFuture<Boolean>> waits = new TreeMap<>();
 
-        /** Where the next page begins; null while the reader has to request it. */
+        /** Where the next page begins; null until the reader has sent its request. */
         private volatile @Nullable LogPosition sent;
 
         private boolean answered;
@@ -143,7 +140,6 @@ final class RecordSender {
         Subscriber(Stream stream) {
             this.stream = stream;
             reader = new MessageReader(stream, RecordProtocol.MAX_MESSAGE_BYTES);
-            isPushed = stream.protocol().equals(RecordProtocol.ID_WITH_PUSHES);
         }
 
         void read() {
@@ -154,7 +150,7 @@ final class RecordSender {
             if (!isCurrent()) {
                 return;
             }
-            if (isPushed && sent != null) {
+            if (sent != null) {
                 settle(RecordProtocol.Acknowledgement.decode(message));
             } else {
                 RecordProtocol.Request request = RecordProtocol.Request.decode(message);
@@ -195,7 +191,7 @@ final class RecordSender {
         }
 
         CompletionStage<Boolean> acknowledged(LogProgress.End end) {
-            if (!isPushed || !answered || isUnsettled || waits.size() >= MAX_WAITS) {
+            if (!answered || isUnsettled || waits.size() >= MAX_WAITS) {
                 return CompletableFuture.completedFuture(false);
             }
             if (end.isReachedBy(finalAt)) {
@@ -240,14 +236,14 @@ final class RecordSender {
             }
             if (!answered
                     || session.hasPassed(RecordProtocol.HEARTBEAT, answeredNanos)
-                    || (isPushed && askedThrough < awaitedThrough)) {
+                    || askedThrough < awaitedThrough) {
                 return true;
             }
             if (!session.log().hasPageFor(stream.remotePeer(), from)) {
                 return false;
             }
             // A page for a reader at the end only tells it to check its records.
-            if (!isPushed || !reachedEnd || from.sequence() < dueThrough || from.sequence() == lastSequence()) {
+            if (!reachedEnd || from.sequence() < dueThrough || from.sequence() == lastSequence()) {
                 return true;
             }
             relayLater();
@@ -256,11 +252,9 @@ final class RecordSender {
 
         private void send(LogPosition from) {
             RecordProtocol.Page page = session.log().pageFor(stream.remotePeer(), from);
-            byte[] message = page.encode(stream.protocol());
-            if (isPushed) {
-                pace(page, message);
-            }
-            sent = isPushed ? page.position() : null;
+            byte[] message = page.encode();
+            pace(page, message);
+            sent = page.position();
             answered = true;
             reachedEnd = page.isLast();
             answeredNanos = session.nanos().getAsLong();

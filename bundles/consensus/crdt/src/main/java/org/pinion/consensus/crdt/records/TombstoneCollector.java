@@ -152,13 +152,7 @@ final class TombstoneCollector {
     }
 
     private void addSeen(PeerId member, VersionVector seen) {
-        try {
-            queries.stream(member, SEEN, Query.EMPTY).forEach(chunk -> seen.addChunk(chunk.positions));
-        } catch (ClusterException e) {
-            throw e.code() == ErrorCode.NOT_SUPPORTED
-                    ? new ClusterException(e.code(), "it runs release 0.3.0 or earlier", e)
-                    : e;
-        }
+        queries.stream(member, SEEN, Query.EMPTY).forEach(chunk -> seen.addChunk(chunk.positions));
     }
 
     private void exchangeLogs(PeerId member) {

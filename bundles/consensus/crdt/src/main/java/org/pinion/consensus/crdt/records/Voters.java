@@ -54,12 +54,6 @@ final class Voters {
         return !agent.isEmpty() && !agent.startsWith("pinion/");
     }
 
-    /** Whether a peer runs a release that answers neither barriers nor majority writes. */
-    boolean predatesMajorities(PeerId peer) {
-        String agent = agents.apply(peer);
-        return agent.startsWith("pinion/0.1.") || agent.startsWith("pinion/0.2.");
-    }
-
     /** Their number with this peer. Throws as {@link #others} does. */
     int count() {
         return 1 + others().size();

@@ -177,18 +177,4 @@ class CommitCostTest {
             disk.complete(null);
         }
     }
-
-    @Test
-    void membersThatRequestEachPageTakePartInCommitsAndBarriers() {
-        peers.add(members.start(folder.resolve("current")));
-        members.hasPushes = false;
-        ContractPeer current = startThree();
-
-        commit(current, "new").join();
-        commit(peers.get(1), "old").join();
-
-        assertThat(members.queries).contains("records.await");
-        assertThat(barrier(peers.get(2)).join().get("t", "new")).isPresent();
-        assertThat(barrier(current).join().get("t", "old")).isPresent();
-    }
 }

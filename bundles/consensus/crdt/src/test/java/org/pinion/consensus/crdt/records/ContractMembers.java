@@ -74,19 +74,16 @@ final class ContractMembers implements AutoCloseable {
     /** What the readers of the logs send is held back until this completes. */
     volatile CompletableFuture<Void> readersGate = CompletableFuture.completedFuture(null);
 
-    /** Members that start while this is false have only the streams of release 0.3.0. */
-    volatile boolean hasPushes = true;
-
     private final ExecutorsComponent executors = new ExecutorsComponent();
     private final Workers handlers = executors.workers("queries", 16, 1024);
 
     ContractPeer start(Path folder) {
-        return start(folder, "pinion/test", true);
+        return start(folder, true);
     }
 
-    ContractPeer start(Path folder, String agent, boolean answersQueries) {
+    ContractPeer start(Path folder, boolean answersQueries) {
         try {
-            Running started = new Running(folder, agent, answersQueries);
+            Running started = new Running(folder, answersQueries);
             members.forEach(other -> started.host
                     .connect(other.id(), other.host.addresses())
                     .toCompletableFuture()
@@ -111,22 +108,15 @@ final class ContractMembers implements AutoCloseable {
 
     @SuppressWarnings("unchecked") // the arguments of Host
     private Host observed(Host host) {
-        boolean pushes = hasPushes;
         return (Host) Proxy.newProxyInstance(
                 Host.class.getClassLoader(), new Class<?>[] {Host.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("handle")) {
-                        if (pushes || !arguments[0].equals(RecordProtocol.ID_WITH_PUSHES)) {
-                            StreamHandler handler = (StreamHandler) arguments[1];
-                            host.handle((String) arguments[0], stream -> handler.accept(observed(stream, false)));
-                        }
+                        StreamHandler handler = (StreamHandler) arguments[1];
+                        host.handle((String) arguments[0], stream -> handler.accept(observed(stream, false)));
                         return null;
                     }
                     if (method.getName().equals("newStream")) {
-                        List<String> protocols = ((List<String>) arguments[1])
-                                .stream()
-                                        .filter(id -> pushes || !id.equals(RecordProtocol.ID_WITH_PUSHES))
-                                        .toList();
-                        return host.newStream((PeerId) arguments[0], protocols)
+                        return host.newStream((PeerId) arguments[0], (List<String>) arguments[1])
                                 .thenApply(stream -> observed(stream, true));
                     }
                     return method.invoke(host, arguments);
@@ -160,11 +150,11 @@ final class ContractMembers implements AutoCloseable {
         private volatile Runnable beforeFsync = () -> {};
         private volatile boolean full;
 
-        Running(Path folder, String agent, boolean answersQueries) throws IOException {
+        Running(Path folder, boolean answersQueries) throws IOException {
             this.answersQueries = answersQueries;
             host = new NettyHostFactory()
                     .open(HostSettings.of(PrivateKey.generate(KeyType.ED25519))
-                            .withVersions(agent, "")
+                            .withVersions("pinion/test", "")
                             .withListen(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0"))));
             store = new RocksFactory().open(Files.createDirectories(folder), Map.of());
             records = new CrdtRecords(services.context(), observed(host), executors);

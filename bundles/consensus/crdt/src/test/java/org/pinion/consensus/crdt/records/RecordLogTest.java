@@ -110,7 +110,7 @@ class RecordLogTest {
     /** Returns the keys that were sent. */
     private static List<String> copy(RecordLog from, PeerId source, RecordLog to) {
         RecordProtocol.Page page = RecordProtocol.Page.decode(
-                from.pageFor(READER, to.positionIn(source)).encode(RecordProtocol.ID_WITH_COMMITS));
+                from.pageFor(READER, to.positionIn(source)).encode());
         to.merge(source, page);
         return LogEntry.changes(page.entries()).stream().map(RecordChange::key).toList();
     }
@@ -307,31 +307,25 @@ class RecordLogTest {
     }
 
     @Test
-    void onlyAReaderThatKnowsOriginsIsSentThem() {
+    void aPageHasTheOriginsOfItsProvisionalChanges() {
         RecordLog relay = openUncertain(new MemoryStore());
         write(a, List.of(change("x", "1")), 1);
         copy(a, A, relay);
         write(relay, List.of(change("own", "1")), 1);
         RecordProtocol.Page page = relay.pageFor(READER, LogPosition.START);
 
-        assertThat(RecordProtocol.Page.decode(page.encode(RecordProtocol.ID_WITH_ORIGINS))
-                        .entries())
+        assertThat(RecordProtocol.Page.decode(page.encode()).entries())
                 .extracting(LogEntry::origin)
                 .containsExactly(A, null);
-        assertThat(page.encode(RecordProtocol.ID)[0]).isEqualTo(RecordProtocol.PAGE);
-        assertThat(LogEntry.changes(RecordProtocol.Page.decode(page.encode(RecordProtocol.ID))
-                        .entries()))
-                .extracting(RecordChange::key)
-                .containsExactly("x", "own");
     }
 
     @Test
     void aTruncatedPageIsRefused() {
         write(a, List.of(change("x", "value")), 1);
-        byte[] page = a.pageFor(READER, LogPosition.START).encode(RecordProtocol.ID);
+        byte[] page = a.pageFor(READER, LogPosition.START).encode();
         for (int length = 0; length < page.length; length++) {
             byte[] cut = Arrays.copyOf(page, length);
-            if (length != 1 + LogPosition.BYTES) {
+            if (length != 2 + LogPosition.BYTES) {
                 assertThatThrownBy(() -> RecordProtocol.Page.decode(cut)).isInstanceOf(IllegalArgumentException.class);
             }
         }
@@ -433,14 +427,13 @@ class RecordLogTest {
         return change(key, letter.repeat(60_000));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {RecordProtocol.ID, RecordProtocol.ID_WITH_COMMITS})
-    void noPageEndsWithinACommitAlthoughPartsOfItHaveBeenOverwritten(String protocol) {
+    @Test
+    void noPageEndsWithinACommitAlthoughPartsOfItHaveBeenOverwritten() {
         write(a, List.of(large("filler", "f")), 1);
         a.write(List.of(commit(large("x", "1"), large("y", "1"), large("z", "1"))), 1);
         write(a, List.of(large("more", "f"), large("still more", "f"), large("even more", "f"), change("x", "2")), 1);
 
-        b.merge(A, RecordProtocol.Page.decode(a.pageFor(B, LogPosition.START).encode(protocol)));
+        b.merge(A, RecordProtocol.Page.decode(a.pageFor(B, LogPosition.START).encode()));
 
         assertThat(Stream.of("x", "y", "z").map(key -> value(diskB, key))).allMatch(value -> value.startsWith("1"));
         assertThat(value(diskB, "more")).isNull();
@@ -554,13 +547,17 @@ class RecordLogTest {
     }
 
     @Test
-    void anOldDiskOfTheEarlierReleaseBringsNoCollectedDeletionBack() {
+    void entriesWithoutDotsBringNoCollectedDeletionBack() {
         write(b, List.of(change("deleted", "old")), 1);
         write(a, List.of(change("deleted", null)), 5);
         collect(a, 6);
         write(b, List.of(change("new", "1")), 7);
 
-        a.merge(B, RecordProtocol.Page.decode(b.pageFor(A, LogPosition.START).encode(RecordProtocol.ID_WITH_ORIGINS)));
+        RecordProtocol.Page page = b.pageFor(A, LogPosition.START);
+        List<LogEntry> withoutDots = page.entries().stream()
+                .map(entry -> LogEntry.single(entry.change(), null))
+                .toList();
+        a.merge(B, new RecordProtocol.Page(page.position(), withoutDots, true, false));
 
         assertThat(Stream.of("deleted", "new").map(key -> value(diskA, key))).containsExactly(null, "1");
     }

@@ -24,11 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.contract.ContractPeer;
 import org.pinion.spi.records.RecordCommits;
-import org.pinion.spi.records.RecordReader;
 
-/** A barrier among members that serve their logs, but answer no queries. Without one, an upgraded peer would accept no token. */
+/** A barrier beside a member that serves its log, but answers no queries yet. */
 @Tag("slow")
-class EarlierMembersTest {
+class StartingMemberTest {
     @AutoClose
     private final ContractMembers members = new ContractMembers();
 
@@ -36,38 +35,8 @@ class EarlierMembersTest {
     private Path folder;
 
     @Test
-    void aBarrierPassesOnceTheLogOfAMemberOfTheReleaseBeforeMajoritiesHasBeenRead() {
-        ContractPeer earlier = members.start(folder.resolve("earlier"), "pinion/0.2.0", false);
-        Await.until(
-                "a write",
-                Duration.ofSeconds(30),
-                () -> {
-                    earlier.records()
-                            .put("notes", "key", new byte[1])
-                            .toCompletableFuture()
-                            .join();
-                    return "";
-                },
-                () -> "");
-        RecordCommits upgraded =
-                (RecordCommits) members.start(folder.resolve("upgraded")).records();
-
-        RecordReader[] reader = new RecordReader[1];
-        Await.until(
-                "a barrier",
-                Duration.ofSeconds(30),
-                () -> {
-                    reader[0] = upgraded.barrier().toCompletableFuture().join();
-                    return "";
-                },
-                () -> "");
-
-        assertThat(reader[0].get("notes", "key")).isPresent();
-    }
-
-    @Test
-    void aCurrentMemberThatDoesNotAnswerYetIsNotTakenForAnEarlierOne() {
-        ContractPeer starting = members.start(folder.resolve("starting"), "pinion/0.4.0", false);
+    void aMemberThatDoesNotAnswerYetCountsForNoMajority() {
+        ContractPeer starting = members.start(folder.resolve("starting"), false);
         ContractPeer other = members.start(folder.resolve("other"));
         Await.until(
                 "its log",
