@@ -42,7 +42,7 @@ public interface RecordCommits {
      */
     CompletionStage<RecordReader> barrier();
 
-    /** Whether a commit may have {@linkplain RecordCommit#pins pins}: under Raft, once every member supports that. */
+    /** Whether a commit may have {@linkplain RecordCommit#pins pins}, as it may under Raft. */
     boolean carriesPins();
 
     /** Whether this peer knows that its own records lack changes of other members. It must then release no content on their evidence. */

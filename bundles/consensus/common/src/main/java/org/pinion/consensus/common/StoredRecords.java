@@ -129,8 +129,7 @@ public abstract class StoredRecords
         }
         return commit.pins().isEmpty() || carriesPins()
                 ? Optional.empty()
-                : Optional.of(
-                        "a commit can carry pins only under Raft, once every member runs release 0.4.0 or later; write the pins separately");
+                : Optional.of("a commit can carry pins only under Raft; write the pins separately");
     }
 
     @Override

@@ -403,8 +403,7 @@ public final class RaftConsensus extends StoredRecords
 
     @Override
     public boolean carriesPins() {
-        RaftNode running = node;
-        return running != null && running.carriesPins();
+        return node != null;
     }
 
     @Override
@@ -443,11 +442,10 @@ public final class RaftConsensus extends StoredRecords
         if (gate.defersWrites()) {
             return Optional.empty();
         }
-        RaftNode running = node;
-        if (running == null) {
+        if (node == null) {
             return Optional.of("cluster records cannot be written while raft is starting or stopping; try again");
         }
-        return isFollower() ? Optional.of(FOLLOWER) : running.recordsUnavailable();
+        return isFollower() ? Optional.of(FOLLOWER) : Optional.empty();
     }
 
     private boolean isFollower() {

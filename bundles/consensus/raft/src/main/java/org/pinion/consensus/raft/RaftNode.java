@@ -16,9 +16,7 @@ package org.pinion.consensus.raft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,7 +40,6 @@ import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.membership.MemberManager;
 import org.pinion.consensus.raft.membership.RaftReadiness;
 import org.pinion.consensus.raft.membership.RaftTrust;
-import org.pinion.consensus.raft.membership.RecordGates;
 import org.pinion.consensus.raft.membership.TrustGate;
 import org.pinion.consensus.raft.membership.VoteGate;
 import org.pinion.consensus.raft.reads.RecordReads;
@@ -99,7 +96,6 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final CommitQueue conditionalCommits;
     private final CommitSender commits;
     private final RecordReads reads;
-    private final RecordGates gates;
     private final VoteGate votes;
     private final MemberManager members;
     private final RaftReadiness readiness;
@@ -149,7 +145,6 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                     ? folder.join(storage)
                     : folder.open(storage, List.copyOf(founders), member, this, context.recordFeed());
             records = new RecordStorage(storage, context.recordFeed());
-            gates = RecordGates.of(self, transport, storage, records, executors);
             votes = new VoteGate(self, member.exists(), transport, storage, lane);
             rpc = new Libp2pRaftRpc(transport, settings.networkTimeout(), this::isNoCandidate);
             machine = new PinStateMachine(storage, records, start.founders().size(), this);
@@ -165,20 +160,18 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         LeaderPinWrites leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
-        conditionalSender = new ConditionalSender(self, this, leaderWrites, transport, forwarder, storage, lane);
+        conditionalSender = new ConditionalSender(self, this, leaderWrites, forwarder, lane);
         conditionalWrites = new GroupCommit(lane, conditionalSender, settings, answers, context.executors()::nanoTime);
-        members = new MemberManager(self, engine, transport, forwarder, gates, context.trust(), settings, executors);
+        members = new MemberManager(self, engine, transport, forwarder, context.trust(), settings, executors);
         readiness = new RaftReadiness(engine, members, votes, lane, settings);
         Duration timeout = settings.networkTimeout();
-        LeaderRecordWrites leaderRecords =
-                new LeaderRecordWrites(engine, storage.store(), leaderWrites, gates, timeout);
+        LeaderRecordWrites leaderRecords = new LeaderRecordWrites(engine, storage.store(), leaderWrites, timeout);
         reads = new RecordReads(self, engine, machine, transport, notices, storage.store());
         conditionalCommits = new CommitQueue(
                 lane, group -> checkAtLeader(group, leaderRecords, timeout), executors::nanoTime, timeout);
-        commits = new CommitSender(
-                self, engine, transport, forwarder, recordWrites, conditionalCommits, storage, records, reads, timeout);
+        commits = new CommitSender(engine, recordWrites, conditionalCommits, storage, records, reads, timeout);
         requests = new RaftRequestHandler(
-                engine, rpc, leaderWrites, leaderRecords, members, gates, votes, reads, notices, storage.pins());
+                engine, rpc, leaderWrites, leaderRecords, members, votes, reads, notices, storage.pins());
         transport.serve(
                 new TrustGate(self, context.trust(), engine, transport, executors::nanoTime).guard(requests::handle));
         votes.watch(engine);
@@ -287,21 +280,9 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         return reads;
     }
 
-    /** Whether all members can apply a commit with pins. */
-    boolean carriesPins() {
-        return gates.pinsInCommits().obstacle(engine.members()).isEmpty();
-    }
-
-    /** Returns why records cannot be written, if there is a reason. */
-    Optional<String> recordsUnavailable() {
-        return gates.records().obstacle(engine.members());
-    }
-
     /** Returns the current health problems. */
     List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>(members.problems(votes.isAbstaining()));
-        problems.addAll(gates.records().problems(engine.members()));
-        return problems;
+        return members.problems(votes.isAbstaining());
     }
 
     @Override

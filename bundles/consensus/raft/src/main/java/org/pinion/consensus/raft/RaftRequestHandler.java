@@ -16,7 +16,6 @@ package org.pinion.consensus.raft;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pinion.consensus.raft.engine.CommitNotices;
@@ -26,7 +25,6 @@ import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.membership.MemberManager;
-import org.pinion.consensus.raft.membership.RecordGates;
 import org.pinion.consensus.raft.membership.VoteGate;
 import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
@@ -35,7 +33,6 @@ import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
 import org.pinion.consensus.raft.writes.LeaderRecordWrites;
-import org.pinion.consensus.raft.writes.LegacyConditionalRecord;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -48,7 +45,6 @@ final class RaftRequestHandler {
     private final LeaderPinWrites leaderWrites;
     private final LeaderRecordWrites recordWrites;
     private final MemberManager members;
-    private final RecordGates gates;
     private final VoteGate votes;
     private final RecordReads reads;
     private final CommitNotices notices;
@@ -60,7 +56,6 @@ final class RaftRequestHandler {
             LeaderPinWrites leaderWrites,
             LeaderRecordWrites recordWrites,
             MemberManager members,
-            RecordGates gates,
             VoteGate votes,
             RecordReads reads,
             CommitNotices notices,
@@ -73,7 +68,6 @@ final class RaftRequestHandler {
         this.leaderWrites = leaderWrites;
         this.recordWrites = recordWrites;
         this.members = members;
-        this.gates = gates;
         this.votes = votes;
     }
 
@@ -104,18 +98,11 @@ final class RaftRequestHandler {
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
                 });
             }
-            case CONDITIONAL_WRITE ->
-                respond(notifyCommit, leaderWrites.commit(ConditionalCommand.decode(ByteBuffer.wrap(content))));
-            case IDENTIFIED_WRITE -> {
+            case CONDITIONAL_WRITE -> {
                 ByteBuffer request = ByteBuffer.wrap(content);
                 yield respond(
                         notifyCommit, leaderWrites.commit(RequestId.read(request), ConditionalCommand.decode(request)));
             }
-            case CONDITIONAL_RECORD ->
-                respond(
-                        notifyCommit,
-                        recordWrites.commit(List.of(LegacyConditionalRecord.decode(ByteBuffer.wrap(content))
-                                .toCommit())));
             case CONDITIONAL_COMMIT ->
                 respond(notifyCommit, recordWrites.commit(ConditionalCommit.decodeAll(ByteBuffer.wrap(content))));
             case READ_RECORDS -> CompletableFuture.completedFuture(reads.serve(content));
@@ -130,7 +117,6 @@ final class RaftRequestHandler {
                         status.withPins(pins.size()).encode());
             }
             case VOTE -> {
-                gates.checkCandidate(sender);
                 votes.requireVoter();
                 yield engine.handle(sender, type, content);
             }

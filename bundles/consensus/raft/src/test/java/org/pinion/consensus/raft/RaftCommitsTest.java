@@ -14,7 +14,6 @@
 package org.pinion.consensus.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ import org.pinion.spi.records.RecordCommit.Write;
 import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.records.StateSnapshot;
 
-/** What the contract tests leave out: the order of entries on a full peer, and members of release 0.3.0. */
+/** What the contract tests leave out: the order of entries on a full peer. */
 @Tag("slow")
 class RaftCommitsTest {
     @TempDir
@@ -121,62 +120,6 @@ class RaftCommitsTest {
 
             commit(b, Durability.MAJORITY, new Write("t", "does not fit", null));
             assertThat(barrier(b).get("t", "does not fit")).isEmpty();
-        }
-    }
-
-    @Test
-    void underALeaderOfTheLastReleaseOneGuardedPutWorksAndReadsWait() {
-        try (TestCluster cluster = new TestCluster(folder)) {
-            TestPeer a = cluster.start("a");
-            TestPeer b = cluster.start("b");
-            a.hideCommitSupportFrom(b);
-            List<Condition> absent = List.of(new Condition("t", "slot/", ""));
-
-            assertThat(commit(b, onCondition(absent, put("t", "owner"), put("t", "slot/1"))))
-                    .isEqualTo(Outcome.STORED_AT_MAJORITY);
-            assertThat(commit(b, onCondition(absent, put("t", "loser"), put("t", "slot/2"))))
-                    .isEqualTo(Outcome.REJECTED);
-            assertThatThrownBy(() -> commit(b, onCondition(absent, put("t", "slot/3"), put("t", "slot/4"))))
-                    .hasMessageContaining("upgrade that peer");
-            assertThat(b.consensus().carriesPins()).isFalse();
-            assertThat(a.changedRecords()).containsExactly("slot/1", "owner");
-
-            b.full = true;
-            commit(a, Durability.LOCAL, put("t", "does not fit"));
-            assertThatThrownBy(() -> barrier(b)).hasMessageContaining("has not caught up");
-        }
-    }
-
-    @Test
-    void theLeaderRefusesPinsInACommitWhileAMemberCannotApplyThem() {
-        try (TestCluster cluster = new TestCluster(folder)) {
-            TestPeer a = cluster.start("a");
-            TestPeer b = cluster.start("b");
-            await("the follower knows", () -> b.consensus().carriesPins());
-            b.hideCommitSupportFrom(a);
-
-            assertThatThrownBy(() -> commit(b, withPin(1))).hasMessageContaining("commits with pins cannot be written");
-            assertThat(a.pins().size()).isZero();
-            assertThat(a.consensus().tables()).isEmpty();
-        }
-    }
-
-    @Test
-    void afterACommitWithPinsAPeerOfTheLastReleaseCannotJoinEvenAMemberThatGotASnapshot() {
-        try (TestCluster cluster = new TestCluster(folder)) {
-            TestPeer a = cluster.start("a");
-            commit(a, withPin(1));
-            TestPeer b = cluster.start("b");
-            assertThat(b.changedRecords()).containsExactly(TestPeer.SNAPSHOT, "owner1");
-            TestCluster.join(b.consensus().removePeer(a.id()).toCompletableFuture());
-            a.close();
-
-            try (TestPeer old = cluster.startWithoutAdding("old")) {
-                old.hideCommitSupportFrom(b);
-                assertThatThrownBy(() ->
-                                TestCluster.join(b.consensus().addPeer(old.id()).toCompletableFuture()))
-                        .hasMessageContaining("this cluster uses commits with pins");
-            }
         }
     }
 

@@ -127,24 +127,6 @@ class RaftConditionalWritesTest {
 
     @Test
     @Tag("slow")
-    void noIncrementIsLostIfTheLeaderRunsAnEarlierRelease() {
-        try (TestCluster cluster = new TestCluster(folder)) {
-            TestPeer a = cluster.start("a");
-            TestPeer b = cluster.start("b");
-            a.hideConditionSupportFrom(b, "1.1.0");
-            assertThat(race(a, b)).as("the leader still compares").isEqualTo(120);
-            a.hideConditionSupportFrom(b, "1.0.0");
-            Await.until(
-                    "b has caught up",
-                    TestPins.PATIENCE,
-                    () -> count(b.consensus().read(COUNTER)) == 120 ? "" : "not yet",
-                    () -> "");
-            assertThat(race(b)).as("the follower compares").isEqualTo(180);
-        }
-    }
-
-    @Test
-    @Tag("slow")
     void anUnpinWhoseResponseIsLostWithTheLeaderSucceeds() {
         try (TestCluster cluster = new TestCluster(folder)) {
             TestPeer a = cluster.start("a");

@@ -99,7 +99,7 @@ class RaftRecordsTest {
 
     @Test
     @Tag("slow")
-    void aFollowerWritesThroughTheLeaderUntilAMemberOfAnEarlierReleaseAppears() {
+    void aFollowerWritesThroughTheLeader() {
         try (TestCluster cluster = new TestCluster(folder)) {
             TestPeer a = cluster.start("a");
             TestPeer b = cluster.start("b");
@@ -109,12 +109,6 @@ class RaftRecordsTest {
             assertThat(keys(b)).containsExactly("two");
             assertThat(keys(a)).containsExactly("two");
             assertThat(b.changedRecords()).containsExactly("one", "two", "one");
-
-            b.hideRecordSupport();
-            await("the leader knows", () -> a.consensus().unavailable().isPresent());
-            // The follower sees no obstacle itself, so this refusal is the leader's.
-            assertThatThrownBy(() -> put(b, "three")).hasMessageContaining(b.id() + "] run a release without them");
-            assertThat(keys(a)).containsExactly("two");
         }
     }
 

@@ -240,36 +240,6 @@ final class TestPeer implements ContractPeer, AutoCloseable {
         return changedRecords;
     }
 
-    /** From now on the others take it for a release without cluster records. */
-    void hideRecordSupport() {
-        host.unhandle("/pinion/raft-records/1.0.0");
-    }
-
-    /** Returns once the other peer takes this one for release 0.3.0. */
-    void hideCommitSupportFrom(TestPeer other) {
-        hideFrom(other, "/pinion/raft-records/1.1.0");
-    }
-
-    /** Returns once the other peer takes this one for a release without that version of conditional writes. */
-    void hideConditionSupportFrom(TestPeer other, String version) {
-        hideFrom(other, "/pinion/raft-conditions/" + version);
-    }
-
-    private void hideFrom(TestPeer other, String protocol) {
-        other.host.connect(id(), List.of());
-        Await.until(
-                "the other peer has identified this one",
-                TestPins.PATIENCE,
-                () -> other.host.peerstore().protocols(id()).contains(protocol) ? "" : "not yet",
-                () -> "");
-        host.unhandle(protocol);
-        Await.until(
-                "the other peer knows",
-                TestPins.PATIENCE,
-                () -> other.host.peerstore().protocols(id()).contains(protocol) ? "not yet" : "",
-                () -> "");
-    }
-
     PinState pins() {
         return pins;
     }

@@ -45,11 +45,8 @@ public final class CommitNotices {
         this.lane = lane;
     }
 
-    /** Sends a request to the leader. One of release 0.3.0 sends its commit index in a heartbeat instead. */
+    /** Sends a request to the leader. */
     CompletableFuture<byte[]> request(PeerId leader, RequestType type, byte[] content, Duration timeout) {
-        if (!transport.supportsCommits(leader).orElse(false)) {
-            return transport.request(leader, type, content, timeout);
-        }
         return transport
                 .request(leader, RequestType.WITH_COMMIT_INDEX, type.prependTo(content), timeout)
                 .thenApply(response -> {

@@ -29,7 +29,6 @@ import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.raft.snapshot.SnapshotFile;
-import org.pinion.consensus.raft.storage.LogFeature;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
@@ -232,7 +231,7 @@ public final class DataFolder {
         WriteBatch batch = create(founders);
         PinStorage.applied(batch, origin);
         PinStorage.installed(batch, origin.getIndex());
-        batch.mark(LogFeature.RECORDS.row());
+        batch.mark(RecordStorage.IN_USE);
         batch.mark(TAKEN_OVER_ROW);
         store.write(batch, Durability.SYNC);
     }

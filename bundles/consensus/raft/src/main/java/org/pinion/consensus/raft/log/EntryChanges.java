@@ -23,7 +23,7 @@ import org.pinion.spi.records.RecordCommit;
 
 /**
  * What one log entry changes. Version 1 has only {@linkplain PinCommand pins}, and version 2 only {@linkplain RecordCommand records}. Version 4
- * is one commit with both, which release 0.3.0 cannot apply.
+ * is one commit with both.
  *
  * <pre>
  * | version 4 | varint n | n changes of pins | {@link RecordChange} | ...

@@ -70,7 +70,6 @@ public final class MemberManager {
 
     private final Executors executors;
     private final RaftHealth health;
-    private final RecordGates records;
     private final RaftTrust trust;
     private volatile @Nullable List<PeerId> membersWithoutUs;
     private volatile @Nullable Long yieldsUntilNanos;
@@ -84,11 +83,9 @@ public final class MemberManager {
             RatisEngine engine,
             RaftTransport transport,
             LeaderForwarder redirects,
-            RecordGates records,
             RaftTrust trust,
             RaftSettings settings,
             Executors executors) {
-        this.records = records;
         this.trust = trust;
         this.self = self;
         this.engine = engine;
@@ -236,7 +233,7 @@ public final class MemberManager {
                     }
                 })
                 .thenCompose(there -> outsideEngineLocks(() -> engine.takeSnapshot(settings.networkTimeout())))
-                .thenCompose(taken -> records.admitMember(peer, () -> setMembers(more)));
+                .thenCompose(taken -> setMembers(more));
     }
 
     private CompletableFuture<Void> setMembers(Collection<PeerId> members) {
@@ -330,7 +327,6 @@ public final class MemberManager {
             MemberStatus view = engine.view();
             transport.protect(without(view.members(), self));
             health.sample(view, engine.highestCommitIndex());
-            records.observe(view.members());
             health.claimedBy(engine.takeForeignLeader());
         }
         if (isMember() && !isRemoved() && (!engine.isAlive() || engine.leader() == null)) {

@@ -156,12 +156,11 @@ public final class RecordReads implements BarrierReader.Replica {
         }
     }
 
-    /** The members that serve reads, the leader first. */
+    /** The other members that run, the leader first. */
     private List<PeerId> sources() {
         PeerId leader = engine.leader();
         return engine.members().stream()
-                .filter(member -> !member.equals(self)
-                        && transport.supportsCommits(member).orElse(false))
+                .filter(member -> !member.equals(self) && transport.isServing(member))
                 .sorted(Comparator.comparing(member -> !Objects.equals(member, leader)))
                 .limit(MAX_SOURCES)
                 .toList();

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.PinsetFile;
 import org.pinion.consensus.common.RecordChange;
-import org.pinion.consensus.raft.storage.LogFeature;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
@@ -60,8 +59,8 @@ public final class SnapshotFile {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int MAX_BATCH = 2000;
 
-    /** Follows the records if the log has had {@link LogFeature#PINS_IN_COMMITS}, so that the receiver keeps earlier releases out too. */
-    private static final int PINS_IN_COMMITS = 4;
+    /** A stored file can have this byte after its records. It has no meaning. */
+    private static final int TRAILER = 4;
 
     private SnapshotFile() {}
 
@@ -77,10 +76,7 @@ public final class SnapshotFile {
         Files.createDirectories(file.getParent());
         try (OutputStream out =
                 new BufferedOutputStream(new DigestOutputStream(Files.newOutputStream(file), md5), BUFFER_BYTES)) {
-            PinsetFile.write(storage.store(), storage.codec(), records.isInUse(LogFeature.RECORDS), out);
-            if (records.isInUse(LogFeature.PINS_IN_COMMITS)) {
-                out.write(PINS_IN_COMMITS);
-            }
+            PinsetFile.write(storage.store(), storage.codec(), records.isInUse(), out);
         }
         return new FileInfo(file.toAbsolutePath(), MD5Hash.newInstance(md5.digest()));
     }
@@ -106,7 +102,7 @@ public final class SnapshotFile {
                 checkRecords(in, file, eachRecord);
             }
             int trailer = in.read();
-            if ((hasRecords && trailer == PINS_IN_COMMITS ? in.read() : trailer) >= 0) {
+            if ((hasRecords && trailer == TRAILER ? in.read() : trailer) >= 0) {
                 throw new IOException(file + " is damaged: it has data after its end marker");
             }
         } catch (EOFException | IllegalArgumentException e) {
@@ -196,9 +192,6 @@ public final class SnapshotFile {
             Consumer<WriteBatch> write = batch -> storage.store().write(batch, Durability.LATER);
             if (hasRecords) {
                 records.install(records(in), write);
-                if (in.read() == PINS_IN_COMMITS) {
-                    records.markInUse(batches.batch, LogFeature.PINS_IN_COMMITS);
-                }
             } else if (removals.hold() == UnpinHolds.Hold.KEPT) {
                 // Only a foreign state is cleared. A leader that was rolled back omits the records of this one.
                 records.clear(write);

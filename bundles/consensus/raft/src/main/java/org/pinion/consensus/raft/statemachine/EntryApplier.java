@@ -20,7 +20,6 @@ import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.raft.log.EntryChanges;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.snapshot.SnapshotFile;
-import org.pinion.consensus.raft.storage.LogFeature;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
@@ -60,9 +59,6 @@ public final class EntryApplier {
             if (entry.records().isEmpty()) {
                 write(last, changed);
                 return;
-            }
-            if (!pins.isEmpty()) {
-                records.markInUse(last, LogFeature.PINS_IN_COMMITS);
             }
             records.apply(last, entry.records(), batch -> write(batch, changed));
         });

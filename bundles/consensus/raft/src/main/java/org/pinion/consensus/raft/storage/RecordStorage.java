@@ -14,10 +14,7 @@
 package org.pinion.consensus.raft.storage;
 
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordFeed;
 import org.pinion.consensus.common.RecordPolicies;
@@ -44,10 +41,14 @@ public final class RecordStorage {
             ColumnCodec.EMPTY,
             "a test of whether the disk has room for records");
 
+    /** Exists once the log or a snapshot has had records. */
+    public static final SingleRow<byte[]> IN_USE = SingleRow.source(
+            Space.META, "consensus/raft/records", ColumnCodec.EMPTY, "the log has had cluster records");
+
     private final PinStorage storage;
     private final RecordFeed feed;
     private final RecordRows.Choice choice;
-    private final Set<LogFeature> inUse = ConcurrentHashMap.newKeySet();
+    private volatile boolean inUse;
 
     /** Create it after the data folder was opened, which may reset the Raft metadata. */
     public RecordStorage(PinStorage storage, RecordFeed feed) {
@@ -59,14 +60,12 @@ public final class RecordStorage {
         this.choice = choice;
         this.storage = storage;
         this.feed = feed;
-        Stream.of(LogFeature.values())
-                .filter(feature -> feature.row().get(storage.store()) != null)
-                .forEach(inUse::add);
+        inUse = IN_USE.get(storage.store()) != null;
     }
 
-    /** Whether the log or a snapshot has had such entries, so that every member must support them. */
-    public boolean isInUse(LogFeature feature) {
-        return inUse.contains(feature);
+    /** Whether the log or a snapshot has had records. */
+    public boolean isInUse() {
+        return inUse;
     }
 
     public boolean isEmpty() {
@@ -76,13 +75,13 @@ public final class RecordStorage {
     /** Stages that the stored records, if there are any, belong to the initial state of a new cluster. */
     public void adopt(WriteBatch batch) {
         if (!isEmpty()) {
-            markInUse(batch, LogFeature.RECORDS);
+            markInUse(batch);
         }
     }
 
     /** Removes records that the log does not know. They remain if an earlier release has replaced this peer's state. */
     public void removeLeftovers() {
-        if (!isInUse(LogFeature.RECORDS) && !isEmpty()) {
+        if (!inUse && !isEmpty()) {
             LOG.warn("removing cluster records that do not belong to this raft log");
             clear(batch -> storage.store().write(batch, Durability.SYNC));
         }
@@ -91,7 +90,7 @@ public final class RecordStorage {
     /** Applies the changes of a log entry, together with what the batch holds. It may use the reserve only if both may. */
     public void apply(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
         changes.forEach(change -> RecordRows.stage(batch, change));
-        markInUse(batch, LogFeature.RECORDS);
+        markInUse(batch);
         if (batch.purpose() == Purpose.MAKING_ROOM) {
             batch.purpose(policies().purpose(changes));
         }
@@ -138,7 +137,7 @@ public final class RecordStorage {
     /** Makes the records equal to those of a snapshot, which are sorted by name. */
     public void install(Cursor<RecordChange> records, Consumer<WriteBatch> write) {
         WriteBatch mark = new WriteBatch(Purpose.RECORDS);
-        markInUse(mark, LogFeature.RECORDS);
+        markInUse(mark);
         write.accept(mark);
         feed.installingSnapshot();
         replace(records, write);
@@ -147,11 +146,11 @@ public final class RecordStorage {
     /** Removes all records, for a state that has never had any. */
     public void clear(Consumer<WriteBatch> write) {
         replace(Cursor.empty(), write);
-        if (!inUse.isEmpty()) {
+        if (inUse) {
             WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-            inUse.forEach(feature -> batch.delete(feature.row()));
+            batch.delete(IN_USE);
             write.accept(batch);
-            inUse.clear();
+            inUse = false;
         }
     }
 
@@ -162,9 +161,8 @@ public final class RecordStorage {
         });
     }
 
-    /** Stages that the log uses a feature. */
-    public void markInUse(WriteBatch batch, LogFeature feature) {
-        batch.mark(feature.row());
-        inUse.add(feature);
+    private void markInUse(WriteBatch batch) {
+        batch.mark(IN_USE);
+        inUse = true;
     }
 }

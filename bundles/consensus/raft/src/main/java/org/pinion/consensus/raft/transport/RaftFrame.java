@@ -31,7 +31,7 @@ import org.pinion.spi.ErrorCode;
  * A failure is an error code and a message. No Java serialization is used.
  */
 public record RaftFrame(byte kind, long id, ByteBuffer content) {
-    static final String PROTOCOL = "/pinion/raft/1.0.0";
+    static final String PROTOCOL = "/pinion/raft/2.0.0";
     public static final int MAX_BYTES = 8 << 20;
     static final byte DONE = 0;
     static final byte FAILED = (byte) 255;

@@ -18,7 +18,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,18 +37,6 @@ import org.pinion.spi.exec.Workers;
  * Thread-safe.
  */
 public final class RaftTransport implements AutoCloseable {
-    /** Only advertised, never used: it says that this peer can apply log entries and snapshots with cluster records. */
-    private static final String RECORDS_PROTOCOL = "/pinion/raft-records/1.0.0";
-
-    /** Only advertised: it says that this peer serves {@link RequestType#CONDITIONAL_WRITE}. */
-    private static final String CONDITIONS_PROTOCOL = "/pinion/raft-conditions/1.0.0";
-
-    /** Only advertised: it says that this peer serves {@link RequestType#IDENTIFIED_WRITE}. */
-    private static final String REQUEST_IDS_PROTOCOL = "/pinion/raft-conditions/1.1.0";
-
-    /** Only advertised: it says that this peer serves {@link RequestType#CONDITIONAL_COMMIT}, {@link RequestType#WITH_COMMIT_INDEX} and {@link RequestType#READ_RECORDS}, and applies commits with pins. */
-    private static final String COMMITS_PROTOCOL = "/pinion/raft-records/1.1.0";
-
     private static final int THREADS = 16;
     private static final int MAX_QUEUED = 1024;
 
@@ -69,37 +56,12 @@ public final class RaftTransport implements AutoCloseable {
     /** Starts serving requests. */
     public void serve(InboundRequests.Handler knowing) {
         handler = knowing;
-        // First, and removed last, so that no peer sees this one as an earlier release.
-        host.handle(RECORDS_PROTOCOL, Stream::close);
-        host.handle(COMMITS_PROTOCOL, Stream::close);
-        host.handle(CONDITIONS_PROTOCOL, Stream::close);
-        host.handle(REQUEST_IDS_PROTOCOL, Stream::close);
         host.handle(RaftFrame.PROTOCOL, this::accept);
     }
 
-    /** Whether a peer supports cluster records; empty unless it is connected and runs Raft. */
-    public Optional<Boolean> supportsRecords(PeerId peer) {
-        return supports(peer, RECORDS_PROTOCOL);
-    }
-
-    /** Whether a peer supports commits with conditions and pins, and serves reads; empty unless it is connected and runs Raft. */
-    public Optional<Boolean> supportsCommits(PeerId peer) {
-        return supports(peer, COMMITS_PROTOCOL);
-    }
-
-    /** Whether a peer supports conditional writes; empty unless it is connected and runs Raft. */
-    public Optional<Boolean> supportsConditions(PeerId peer) {
-        return supports(peer, CONDITIONS_PROTOCOL);
-    }
-
-    /** Whether a peer supports conditional writes with request IDs; empty unless it is connected and runs Raft. */
-    public Optional<Boolean> supportsRequestIds(PeerId peer) {
-        return supports(peer, REQUEST_IDS_PROTOCOL);
-    }
-
-    private Optional<Boolean> supports(PeerId peer, String protocol) {
-        Set<String> protocols = host.peerstore().protocols(peer);
-        return protocols.contains(RaftFrame.PROTOCOL) ? Optional.of(protocols.contains(protocol)) : Optional.empty();
+    /** Whether a peer is connected and runs Raft. */
+    public boolean isServing(PeerId peer) {
+        return host.peerstore().protocols(peer).contains(RaftFrame.PROTOCOL);
     }
 
     private void accept(Stream stream) {
@@ -166,10 +128,6 @@ public final class RaftTransport implements AutoCloseable {
         closed = true;
         protect(List.of());
         host.unhandle(RaftFrame.PROTOCOL);
-        host.unhandle(RECORDS_PROTOCOL);
-        host.unhandle(COMMITS_PROTOCOL);
-        host.unhandle(CONDITIONS_PROTOCOL);
-        host.unhandle(REQUEST_IDS_PROTOCOL);
         // Otherwise peers would keep using these streams and never reach an engine that is started later.
         inbound.forEach(stream -> stream.reset(Stream.RESET_NONE));
         channels.values().forEach(PeerChannel::close);

@@ -34,18 +34,14 @@ public enum RequestType {
     REMOVE_PEER(7),
     /** A request for a peer's view of the cluster. */
     STATUS(8),
-    /** A follower forwards changes of the pin set with their conditions. */
+    /** A follower forwards changes of the pin set with their conditions, and a request ID by which it recognizes their entry. */
     CONDITIONAL_WRITE(9),
-    /** A conditional write with a request ID, by which the follower recognizes its entry in the log. */
-    IDENTIFIED_WRITE(10),
-    /** A follower forwards one record with its condition; only if one of the two peers runs release 0.3.0. */
-    CONDITIONAL_RECORD(11),
     /** A follower forwards a group of commits with their conditions and pins. */
-    CONDITIONAL_COMMIT(12),
+    CONDITIONAL_COMMIT(10),
     /** A member that is full or behind reads a page of records. */
-    READ_RECORDS(13),
+    READ_RECORDS(11),
     /** A follower wraps another request, and gets the leader's commit index with its response. */
-    WITH_COMMIT_INDEX(14);
+    WITH_COMMIT_INDEX(12);
 
     private static final RequestType[] ALL = values();
 

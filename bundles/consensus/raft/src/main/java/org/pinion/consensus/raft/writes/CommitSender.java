@@ -14,20 +14,13 @@
 package org.pinion.consensus.raft.writes;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
-import org.pinion.consensus.common.RecordChange;
-import org.pinion.consensus.raft.engine.LeaderForwarder;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
-import org.pinion.consensus.raft.transport.RaftTransport;
-import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -43,10 +36,7 @@ import org.pinion.spi.records.RecordCommit.Outcome;
  * @param timeout of a request to the leader, and of the wait for this peer to apply a commit
  */
 public record CommitSender(
-        PeerId self,
         RatisEngine engine,
-        RaftTransport transport,
-        LeaderForwarder forwarder,
         GroupCommit group,
         CommitQueue conditional,
         PinStorage storage,
@@ -62,15 +52,12 @@ public record CommitSender(
             return group.submit(new RecordCommand(request.records(), local, records.isUrgent(request.records())))
                     .thenApply(done -> Outcome.STORED_AT_MAJORITY);
         }
-        PeerId leader = requireLeader(engine);
-        if (leader.equals(self) || transport.supportsCommits(leader).orElse(true)) {
-            // Pins have conditions of their own, and a withdrawal overtakes at a full member only as a whole entry.
-            boolean alone = !request.pins().isEmpty() || records.isUrgent(request.records());
-            return conditional
-                    .submit(request, alone)
-                    .thenCompose(verdict -> outcome(verdict.index(), verdict.isAccepted(), local));
-        }
-        return sendInTwoParts(leader, request, local);
+        requireLeader(engine);
+        // Pins have conditions of their own, and a withdrawal overtakes at a full member only as a whole entry.
+        boolean alone = !request.pins().isEmpty() || records.isUrgent(request.records());
+        return conditional
+                .submit(request, alone)
+                .thenCompose(verdict -> outcome(verdict.index(), verdict.isAccepted(), local));
     }
 
     /** Throws {@code UNAVAILABLE} if no leader is known. */
@@ -83,10 +70,6 @@ public record CommitSender(
         return leader;
     }
 
-    private CompletionStage<ConditionalResponse> forward(PeerId leader, RequestType type, byte[] content) {
-        return forwarder.forward(leader, type, content, timeout).thenApply(ConditionalResponse::decode);
-    }
-
     /** Also after a rejection the caller's next read has to show the log up to the response. */
     private CompletionStage<Outcome> outcome(long index, boolean isAccepted, boolean local) {
         return isAccepted
@@ -94,33 +77,5 @@ public record CommitSender(
                         .thenApply(done -> Outcome.STORED_AT_MAJORITY)
                 : (local ? engine.applied(index, timeout) : reads.readableIfCommitted(index))
                         .thenApply(done -> Outcome.REJECTED);
-    }
-
-    /** A leader of release 0.3.0 checks a condition only for one change, so the others follow in a second entry. */
-    private CompletionStage<Outcome> sendInTwoParts(PeerId leader, ConditionalCommit request, boolean local) {
-        LegacyConditionalRecord guarded = LegacyConditionalRecord.guardedPartOf(request)
-                .orElseThrow(() -> new ClusterException(
-                        ErrorCode.NOT_SUPPORTED,
-                        "the raft leader " + leader + " runs an earlier release, which checks only one condition for"
-                                + " one record; upgrade that peer"));
-        List<RecordChange> rest = new ArrayList<>(request.records());
-        rest.remove(guarded.change());
-        RecordCommand second = new RecordCommand(rest, local, records.isUrgent(rest));
-        return forward(leader, RequestType.CONDITIONAL_RECORD, guarded.encode())
-                .thenCompose(response -> rest.isEmpty() || !response.accepted().get(0)
-                        ? outcome(response.index(), response.accepted().get(0), local)
-                        : group.submit(second).handle((done, failure) -> secondOutcome(failure)));
-    }
-
-    private static Outcome secondOutcome(@Nullable Throwable failure) {
-        if (failure != null) {
-            throw new ClusterException(
-                    ErrorCode.UNAVAILABLE,
-                    "a leader of an earlier release has stored the first record of a commit, and perhaps not the"
-                            + " others; repeat the write: "
-                            + ClusterException.of(failure).getMessage(),
-                    failure);
-        }
-        return Outcome.STORED_AT_MAJORITY;
     }
 }

@@ -14,10 +14,8 @@
 package org.pinion.consensus.raft.writes;
 
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,12 +25,8 @@ import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RequestId;
-import org.pinion.consensus.raft.storage.PinStorage;
-import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Lane;
 
 /**
@@ -43,9 +37,7 @@ public final class ConditionalSender implements GroupCommit.Peer {
     private final PeerId self;
     private final GroupCommit.Peer unconditional;
     private final LeaderPinWrites asLeader;
-    private final RaftTransport transport;
     private final LeaderForwarder forwarder;
-    private final PinStorage storage;
     private final Lane lane;
     private final AtomicLong attempts = new AtomicLong();
     private volatile @Nullable PendingWrites pending;
@@ -60,16 +52,12 @@ public final class ConditionalSender implements GroupCommit.Peer {
             PeerId self,
             GroupCommit.Peer unconditional,
             LeaderPinWrites asLeader,
-            RaftTransport transport,
             LeaderForwarder forwarder,
-            PinStorage storage,
             Lane lane) {
         this.self = self;
         this.unconditional = unconditional;
         this.asLeader = asLeader;
-        this.transport = transport;
         this.forwarder = forwarder;
-        this.storage = storage;
         this.lane = lane;
     }
 
@@ -127,34 +115,9 @@ public final class ConditionalSender implements GroupCommit.Peer {
         if (leader.equals(self)) {
             return asLeader.commit(id, group);
         }
-        if (!transport.supportsConditions(leader).orElse(true)) {
-            return checkLocally(leader, id, group, timeout);
-        }
-        byte[] request = ConditionalCommand.encode(group);
-        CompletableFuture<byte[]> response =
-                transport.supportsRequestIds(leader).orElse(true)
-                        ? forwarder.forward(leader, RequestType.IDENTIFIED_WRITE, id.prependTo(request), timeout)
-                        : forwarder.forward(leader, RequestType.CONDITIONAL_WRITE, request, timeout);
-        return response.thenApply(ConditionalResponse::decode).exceptionally(thrown -> {
-            ClusterException failure = ClusterException.of(thrown);
-            throw failure.code() == ErrorCode.NOT_SUPPORTED
-                    ? new ClusterException(ErrorCode.UNAVAILABLE, leader + " has not identified itself yet", failure)
-                    : failure;
-        });
-    }
-
-    /** The fallback for a leader of an earlier release. It misses the concurrent writes of other peers. */
-    private CompletionStage<ConditionalResponse> checkLocally(
-            PeerId leader, RequestId id, List<ConditionalCommand> group, Duration timeout) {
-        BitSet accepted = ConditionalCommand.check(group, storage, Set.of());
-        if (accepted.isEmpty()) {
-            return CompletableFuture.completedFuture(new ConditionalResponse(-1, accepted));
-        }
-        return unconditional
-                .commit(leader, id, ConditionalCommand.changes(group, accepted), timeout)
-                // The next group has to be compared with a state that includes this one.
-                .thenCompose(index ->
-                        applied(index, timeout).handle((done, late) -> new ConditionalResponse(index, accepted)));
+        return forwarder
+                .forward(leader, RequestType.CONDITIONAL_WRITE, id.prependTo(ConditionalCommand.encode(group)), timeout)
+                .thenApply(ConditionalResponse::decode);
     }
 
     @Override

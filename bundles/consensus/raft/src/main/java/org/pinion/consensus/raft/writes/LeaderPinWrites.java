@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pinion.consensus.raft.engine.RatisEngine;
@@ -40,11 +39,6 @@ public final class LeaderPinWrites {
     private final Duration timeout;
     private final UnappliedChanges<Cid> unapplied;
 
-    /** The client of the conditional writes that arrive without a request ID. */
-    private final UUID anonymousClient = UUID.randomUUID();
-
-    private long anonymousRequests;
-
     public LeaderPinWrites(RatisEngine engine, PinStorage storage, Duration timeout) {
         this.engine = engine;
         this.storage = storage;
@@ -57,11 +51,6 @@ public final class LeaderPinWrites {
         List<PinCommand> changes = PinCommand.decode(ByteBuffer.wrap(entry));
         CompletableFuture<Long> committed = engine.commit(id, entry);
         return track(changes, committed);
-    }
-
-    /** Commits a conditional write that has no request ID, as followers of release 0.1.0 send it. */
-    public synchronized CompletableFuture<ConditionalResponse> commit(List<ConditionalCommand> group) {
-        return commit(new RequestId(anonymousClient, ++anonymousRequests), group);
     }
 
     /**

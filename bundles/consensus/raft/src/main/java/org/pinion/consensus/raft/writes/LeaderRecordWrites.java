@@ -28,8 +28,6 @@ import org.pinion.consensus.raft.log.EntryChanges;
 import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RecordName;
 import org.pinion.consensus.raft.log.RequestId;
-import org.pinion.consensus.raft.membership.RecordGates;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore;
 
 /**
@@ -40,7 +38,6 @@ public final class LeaderRecordWrites {
     private final RatisEngine engine;
     private final Datastore store;
     private final LeaderPinWrites pinWrites;
-    private final RecordGates gates;
     private final Duration timeout;
     private final UnappliedChanges<RecordName> unapplied;
 
@@ -49,12 +46,10 @@ public final class LeaderRecordWrites {
 
     private long requests;
 
-    public LeaderRecordWrites(
-            RatisEngine engine, Datastore store, LeaderPinWrites pinWrites, RecordGates gates, Duration timeout) {
+    public LeaderRecordWrites(RatisEngine engine, Datastore store, LeaderPinWrites pinWrites, Duration timeout) {
         this.engine = engine;
         this.store = store;
         this.pinWrites = pinWrites;
-        this.gates = gates;
         this.timeout = timeout;
         unapplied = new UnappliedChanges<>(engine);
     }
@@ -62,11 +57,6 @@ public final class LeaderRecordWrites {
     /** Commits an unconditional entry, as {@link RatisEngine#commit} does. Throws if it is malformed. */
     public synchronized CompletableFuture<Long> commit(RequestId id, byte[] entry) {
         List<RecordChange> changes = RecordCommand.decode(ByteBuffer.wrap(entry));
-        try {
-            gates.records().admitEntry(engine::members);
-        } catch (ClusterException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
         return track(changes, engine.commit(id, entry));
     }
 
@@ -105,10 +95,6 @@ public final class LeaderRecordWrites {
     }
 
     private CompletableFuture<Long> append(EntryChanges entry) {
-        gates.records().admitEntry(engine::members);
-        if (!entry.pins().isEmpty()) {
-            gates.pinsInCommits().admitEntry(engine::members);
-        }
         unapplied.requireLeader();
         return track(entry.records(), engine.commit(new RequestId(client, ++requests), entry.encode()));
     }
