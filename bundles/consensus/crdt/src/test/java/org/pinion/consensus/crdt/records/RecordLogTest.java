@@ -240,6 +240,31 @@ class RecordLogTest {
     }
 
     @Test
+    void whatAStartingPeerHasMergedFromOneThatARemovedPeerAdmittedIsReverted() {
+        PeerId newcomer = TestPeer.newId();
+        RecordLog unaware = openUncertain(new MemoryStore());
+        write(a, List.of(admissionOf(newcomer)), 1);
+        copy(a, A, unaware);
+        write(b, List.of(change("x", "void")), 2);
+        copy(b, newcomer, unaware);
+        MemoryStore disk = new MemoryStore();
+        PeerId self = TestPeer.newId();
+        TrustedPeers trust = new TrustedPeers(
+                self, TestPeer.settings(Map.of("trusted.peers", B.toString())).trust());
+        AtomicBoolean joined = new AtomicBoolean();
+        RecordLog remover =
+                new RecordLog(disk, new RecordTrust(self, trust, () -> null, joined::get), new RecordCounters());
+        write(remover, List.of(removalOf(A)), 3);
+        copy(unaware, B, remover);
+        assertThat(value(disk, "x")).isEqualTo("void");
+
+        joined.set(true);
+        remover.settle(reverted -> {});
+
+        assertThat(value(disk, "x")).isNull();
+    }
+
+    @Test
     void aRevocationOutlastsTheRemovalOfItsOrigin() {
         MemoryStore disk = new MemoryStore();
         RecordLog member = openUncertain(disk);
