@@ -32,7 +32,6 @@ import org.pinion.spi.consensus.PinVersions;
 import org.pinion.spi.consensus.PinWrite;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.records.RecordCommit.Condition;
 import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
 import org.pinion.spi.records.RecordCommit.Write;
@@ -60,10 +59,6 @@ class RaftCommitsTest {
 
     private static void commit(TestPeer peer, Durability durability, Write... writes) {
         commit(peer, new RecordCommit(List.of(writes), durability));
-    }
-
-    private static RecordCommit onCondition(List<Condition> conditions, Write... writes) {
-        return new RecordCommit(List.of(writes), Durability.MAJORITY, conditions, List.of());
     }
 
     private static RecordCommit withPin(int number) {
