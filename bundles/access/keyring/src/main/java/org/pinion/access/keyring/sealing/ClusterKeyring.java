@@ -214,10 +214,7 @@ final class ClusterKeyring implements Sealer, Keyring {
                             + "\"; start that bundle, or run the command at a peer that has it");
         }
         exchange();
-        List<PeerId> unready = others().stream()
-                .filter(other -> other.receives() && !other.online())
-                .map(Holder::peer)
-                .toList();
+        List<PeerId> unready = exchange.unableToRotate();
         if (!unready.isEmpty()) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE,

@@ -43,6 +43,10 @@ final class SecretExchange {
     private static final Query<Inventory, Offer> OFFER =
             new Query<>("keyring.secrets", Inventory.class, Offer.class, TIMEOUT);
 
+    /** A rotation asks each member directly, because one can be reachable before its pings show that. */
+    private static final Query<Query.Empty, Query.Empty> ROTATES =
+            new Query<>("keyring.rotates", Query.Empty.class, Query.Empty.class, TIMEOUT);
+
     private static final Query<Handover, Inventory> HANDOVER =
             new Query<>("keyring.handover", Handover.class, Inventory.class, TIMEOUT);
 
@@ -83,6 +87,7 @@ final class SecretExchange {
 
     /** Answers the other peers from now on. */
     void answer() {
+        queries.answer(ROTATES, (caller, request) -> Query.EMPTY);
         queries.answer(
                 OFFER,
                 (caller, request) ->
@@ -160,6 +165,22 @@ final class SecretExchange {
             });
         }
         return received;
+    }
+
+    /** The members that get this peer's secrets and do not respond now. Blocks for a few seconds at most. */
+    List<PeerId> unableToRotate() {
+        return queries
+                .askAll(
+                        others().stream()
+                                .filter(Keyring.Holder::receives)
+                                .map(Keyring.Holder::peer)
+                                .toList(),
+                        ROTATES,
+                        Query.EMPTY)
+                .stream()
+                .filter(outcome -> outcome.response().isEmpty())
+                .map(PeerOutcome::peer)
+                .toList();
     }
 
     /** See {@link Keyring#others}. */
