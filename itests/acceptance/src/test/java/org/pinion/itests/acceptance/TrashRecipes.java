@@ -112,6 +112,7 @@ interface TrashRecipes extends OnTutorialCluster {
                 .expectSuccess()
                 .strip();
         awaitOnAll("/pins/" + cid + "?local=true", "\"status\":\"(pinned|remote)\"");
+        awaitOnAll("/allocations/" + cid + "?size=true", "\"size\":[1-9]");
         a.ctl("pin", "rm", "--no-status", cid).expectSuccess();
         awaitOnAll("/pins/" + cid + "?local=true", "\"status\":\"unpinned\"");
         return cid;

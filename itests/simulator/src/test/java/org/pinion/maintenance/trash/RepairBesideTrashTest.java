@@ -46,6 +46,29 @@ class RepairBesideTrashTest {
     }
 
     @Test
+    void anEntryHasItsSizeWhicheverJobSeesTheUnpinFirst() {
+        cluster.section("maintenance.trash").put("retention", "24h");
+        cluster.start(1).settle();
+        SimulatedPeer a = cluster.peer(0);
+        int pins = 30;
+        for (int i = 0; i < pins; i++) {
+            cluster.content.sizes.put(cid(i), 1000L);
+            a.operator().pin(on(cid(i), 1));
+        }
+        cluster.run(Duration.ofMinutes(1));
+
+        // An unpin comes at every moment of the delay after which the sizes follow another change.
+        for (int i = 0; i < pins; i++) {
+            a.operator().pin(on(cid(100 + i), 1));
+            cluster.run(Duration.ofMillis(10L * i));
+            a.operator().unpin(cid(i));
+            cluster.run(Duration.ofSeconds(10));
+        }
+
+        assertThat(a.get(ReclaimableContent.class).advice()).contains("30 pins with 30");
+    }
+
+    @Test
     void onlyTheRepairDisplacesTheTrashAndThatIsAProblem() {
         cluster.section("maintenance.trash").put("retention", "24h");
         cluster.section("maintenance.sizes").put("high.water.percent", 90);

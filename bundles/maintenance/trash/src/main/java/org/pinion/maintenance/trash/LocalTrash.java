@@ -89,6 +89,13 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
         return isRetentionKnown() ? Optional.of(retention) : Optional.empty();
     }
 
+    @Override
+    public void recordRemovals(List<Cid> removed) {
+        if (!retention.isZero()) {
+            update(removed);
+        }
+    }
+
     void retention(Duration changedRetention) {
         retention = changedRetention;
     }
