@@ -148,7 +148,7 @@
     <pinion.about.phase>package</pinion.about.phase>
     <!-- A module that has both plugin API and Pinion's own types sets the first to the second. It heads every page of the Javadoc. -->
     <pinion.javadoc.top />
-    <pinion.javadoc.own>Types without @PluginApi are Pinion's own. Plugins begin with the Javadoc of org.pinion:pinion-plugin-api.</pinion.javadoc.own>
+    <pinion.javadoc.own>Types without @PluginApi are Pinion's own, and may change in any release. Plugins begin with the Javadoc of org.pinion:pinion-plugin-api.</pinion.javadoc.own>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The domain of the group id, which whoever publishes to Maven Central has to own. -->
@@ -927,6 +927,8 @@
               <bnd><![CDATA[
 Bundle-Vendor: Pinion
 Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
+# The version of all packages of the plugin API. An addition raises its minor number, and a break the major one.
+plugin-api-version: 1.20.0
 -noimportjava: true
 -noextraheaders: true
 -reproducible: true

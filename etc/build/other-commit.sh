@@ -55,7 +55,7 @@ build_commit() (
 # What does not depend on the checkout, and so serves all clones on this machine.
 build_cache=${XDG_CACHE_HOME:-$HOME/.cache}/pinion-build
 
-# The last release, with which contracts are compared and from which peers are upgraded.
+# The last release, from which the tests upgrade peers.
 last_release=$(grep -v '^#' "$root/etc/build/last-release.txt")
 last_release_folder=$build_cache/release-$last_release
 

@@ -162,7 +162,7 @@ build_for_tier() {
     if [[ -n $long && $* =~ acceptance|packages ]]; then
         export PINION_EARLIER_PACKAGES=$last_release_folder-packages
         build_packages && build_last_release "$PINION_EARLIER_PACKAGES" || return
-    elif [[ $* =~ acceptance|architecture && (-z $classes || $classes =~ UpgradeTest|LastReleaseTest) ]]; then
+    elif [[ $* =~ acceptance && (-z $classes || $classes =~ Upgrade) ]]; then
         build_last_release
     fi
     [ ! -d "$last_release_folder" ] || export PINION_EARLIER=${PINION_EARLIER:-$last_release_folder}

@@ -17,13 +17,6 @@
   </properties>
 
   <dependencies>
-    <!-- What changed in a package, and how much: the rules by which bundles are versioned. -->
-    <dependency>
-      <groupId>biz.aQute.bnd</groupId>
-      <artifactId>biz.aQute.bndlib</artifactId>
-      <version>${bnd.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

@@ -144,7 +144,7 @@
     <feature>pinion-exec</feature>
     <feature>pinion-json</feature>
     <bundle start-level="60">mvn:org.pinion/org.pinion.config/${project.version}</bundle>
-    <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.spi.config.ClusterConfig,org.pinion.spi.config.ClusterSecretStore,org.pinion.spi.config.LiveConfig,org.pinion.spi.config.PeerFolder,org.pinion.spi.config.Secrets,org.pinion.spi.privacy.LocalPrivacy"</capability>
+    <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.spi.config.internal.ClusterConfig,org.pinion.spi.config.internal.ClusterSecretStore,org.pinion.spi.config.internal.LiveConfig,org.pinion.spi.config.PeerFolder,org.pinion.spi.config.Secrets,org.pinion.spi.privacy.LocalPrivacy"</capability>
   </feature>
   <feature name="pinion-events" description="The event log that bundles publish to and read" version="${project.version}">
     <feature>pinion-config</feature>

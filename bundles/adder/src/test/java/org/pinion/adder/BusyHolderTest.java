@@ -52,7 +52,7 @@ import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.adder.AddOutput;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.replication.PushStream;

@@ -25,8 +25,8 @@ import org.pinion.buckets.api.CorsRule;
 import org.pinion.buckets.api.OpenBucket;
 import org.pinion.buckets.api.PublicGrant;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.CredentialTerms;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.CredentialTerms;
 import org.pinion.spi.records.RecordReader;
 import org.pinion.toolkit.claim.ClaimEnd;
 

@@ -30,7 +30,7 @@ import org.pinion.json.model.buckets.BucketInfo;
 import org.pinion.json.model.buckets.BucketItem;
 import org.pinion.json.model.buckets.BucketSnapshot;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.ObjectCount;
+import org.pinion.spi.access.internal.ObjectCount;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;

@@ -31,22 +31,22 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Column;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinChanges;
+import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Schedule;
-import org.pinion.toolkit.table.ChangeLogs;
+import org.pinion.toolkit.job.internal.Schedule;
+import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /**
  * Follows the log of changed records, keeps the {@link SweepTasks} that they leave in a {@link Schedule}, and does those that are due. It

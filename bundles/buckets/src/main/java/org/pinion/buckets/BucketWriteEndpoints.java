@@ -49,7 +49,7 @@ import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.MultipartReader;
+import org.pinion.spi.http.internal.MultipartReader;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.LocalPrivacy;
 

@@ -13,8 +13,8 @@
  */
 package org.pinion.buckets;
 
-import org.pinion.spi.access.AuditLog;
-import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.access.internal.AuditLog;
+import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;

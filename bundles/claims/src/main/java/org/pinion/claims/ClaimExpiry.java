@@ -31,7 +31,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
-import org.pinion.toolkit.job.Schedule;
+import org.pinion.toolkit.job.internal.Schedule;
 
 /** Ends the claims of one kind whose time is over. Its schedule has the key of each live claim with an expiry. Any thread; blocks. */
 final class ClaimExpiry {

@@ -30,14 +30,14 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Column;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.claim.ClaimRecords;
-import org.pinion.toolkit.job.Schedule;
-import org.pinion.toolkit.table.ChangeLogs;
+import org.pinion.toolkit.job.internal.Schedule;
+import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /**
  * Follows the logs of changed records and pins for one kind. It indexes the claims that have changed, and schedules what they leave to do. It scans

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
@@ -34,7 +34,7 @@ import org.pinion.spi.records.RecordQuorum;
 import org.pinion.toolkit.claim.ClaimRecords;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Schedule;
+import org.pinion.toolkit.job.internal.Schedule;
 import org.pinion.toolkit.table.Commits;
 
 /**

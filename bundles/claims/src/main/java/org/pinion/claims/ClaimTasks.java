@@ -36,10 +36,10 @@ import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimRecords;
-import org.pinion.toolkit.job.Schedule;
+import org.pinion.toolkit.job.internal.Schedule;
 
 /**
  * Checks claims and pins of one kind, and schedules another look at those that leave something to do. Any thread; blocks on the disk.

@@ -20,7 +20,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.claim.ClaimKind;

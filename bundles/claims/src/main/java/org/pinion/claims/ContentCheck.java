@@ -33,7 +33,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.internal.MemberState;

@@ -25,7 +25,7 @@ import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
@@ -41,7 +41,7 @@ import org.pinion.toolkit.claim.ClaimSelector;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.EndedOwners;
 import org.pinion.toolkit.internal.TrashReach;
-import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.job.internal.Dormant;
 import org.pinion.toolkit.table.Commit;
 
 /** The claims of all kinds that are registered on this peer. Thread-safe. */

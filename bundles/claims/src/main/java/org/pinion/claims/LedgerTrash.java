@@ -38,7 +38,7 @@ import org.pinion.toolkit.claim.ClaimSelector;
 import org.pinion.toolkit.claim.UndoRules;
 import org.pinion.toolkit.internal.ClaimHistory;
 import org.pinion.toolkit.internal.UserTrash;
-import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.job.internal.Dormant;
 import org.pinion.toolkit.table.Commits;
 
 /**

@@ -18,7 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.http.StreamEnd;
+import org.pinion.spi.http.internal.StreamEnd;
 
 /**
  * A response body without the {@link StreamEnd} record that the server promised. It ends only at a record that reports success;

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.pinion.client.http.Redirect;
 import org.pinion.common.http.wire.ConnectionPool;
 import org.pinion.common.http.wire.HttpConnection;
-import org.pinion.spi.http.StreamEnd;
+import org.pinion.spi.http.internal.StreamEnd;
 
 /** A request that was answered without an error; its body is still to be read. */
 final class HttpExchange implements AutoCloseable {

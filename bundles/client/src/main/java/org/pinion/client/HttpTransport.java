@@ -43,7 +43,7 @@ import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.http.StreamEnd;
+import org.pinion.spi.http.internal.StreamEnd;
 
 /** Sends requests to the first endpoint that can be reached and reads answers. Any thread. */
 final class HttpTransport implements AutoCloseable {

@@ -80,7 +80,7 @@ public interface PinCalls {
 
     /**
      * Compacts the history that the peer stores, as {@link
-     * org.pinion.spi.consensus.History#compact} does. Pinion peers under crdt only.
+     * org.pinion.spi.consensus.internal.History#compact} does. Pinion peers under crdt only.
      */
     default HistoryReport compactState(boolean dryRun, boolean force) {
         throw new ClusterException(ErrorCode.NOT_SUPPORTED, "these calls cannot compact the stored state");

@@ -25,7 +25,7 @@ import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.internal.PinMerger;
 
 /**
  * Pins and adds content that may be pinned already. Every method blocks, and fails with {@link ApiException}. A peer that cannot

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Client of the cluster's REST API, and the text and JSON forms of its answers. */
-@Export
-@Version("1.16.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.client;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.http.StreamEnd;
+import org.pinion.spi.http.internal.StreamEnd;
 
 /** What the client accepts as proof that a stream is complete. */
 @Timeout(60)

@@ -42,7 +42,7 @@ import org.pinion.cluster.privacy.PrivacyService;
 import org.pinion.cluster.receipts.CopyStoreService;
 import org.pinion.cluster.status.StatusService;
 import org.pinion.cluster.stored.PinStorageService;
-import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;

@@ -15,8 +15,8 @@ package org.pinion.common;
 
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
-import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /**
  * Lets an endpoint ask a person before a risky change, without stopping scripts. The endpoint declares {@link #PARAMETER}, which its

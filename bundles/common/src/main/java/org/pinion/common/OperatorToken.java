@@ -23,7 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * The token with which programs on a peer's machine administer that peer, and the file that tells them where the peer listens. Any

@@ -19,7 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * The files that a peer deletes when it is removed from its cluster, and the mark that its datastore has yet to be cleaned. Whatever is not

@@ -25,15 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.FreeSpace;
-import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.datastore.internal.DurableFiles;
+import org.pinion.spi.datastore.internal.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.start.Restartable;
+import org.pinion.spi.health.internal.LastingProblem;
+import org.pinion.spi.start.internal.Restartable;
 
 /**
  * Checks an open store on a thread of its own, so that a disk that hangs delays no ping, and has a store that cannot write reopened once

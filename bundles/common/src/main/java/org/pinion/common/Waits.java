@@ -21,7 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 
 /** Bounded waits, for lanes and workers that may block. */
 public final class Waits {

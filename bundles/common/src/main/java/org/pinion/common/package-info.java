@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Small mechanisms that any bundle may need: backoff, bounded waits, bounded maps, keyed locks, and care with secrets. */
-@Export
-@Version("1.8.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.common;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

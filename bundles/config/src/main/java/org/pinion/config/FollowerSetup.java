@@ -25,8 +25,8 @@ import org.pinion.config.follower.FollowerConfig;
 import org.pinion.config.follower.FollowerPorts;
 import org.pinion.config.init.PeerInitializer;
 import org.pinion.config.schema.Schema;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
-import org.pinion.spi.config.FollowerFiles;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.FollowerFiles;
 
 /** Creates a follower's files for the command-line programs, which run without an OSGi framework. */
 public final class FollowerSetup implements FollowerFiles {

@@ -24,11 +24,11 @@ import org.osgi.service.component.annotations.Reference;
 import org.pinion.config.check.UnauthenticatedListeners.Finding;
 import org.pinion.config.live.RunningConfig;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 

@@ -41,9 +41,9 @@ import org.pinion.config.view.EffectiveSettings;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ConfigFiles;
-import org.pinion.spi.config.InvitationRedeemer;
-import org.pinion.spi.config.MemberFiles;
+import org.pinion.spi.config.internal.ConfigFiles;
+import org.pinion.spi.config.internal.InvitationRedeemer;
+import org.pinion.spi.config.internal.MemberFiles;
 
 /** Reads and creates a peer's files for the command-line programs, which run without an OSGi framework. */
 public final class PeerFiles implements ConfigFiles, MemberFiles {

@@ -30,8 +30,8 @@ import org.pinion.config.file.JsonTree;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.follower.FollowerConfig;
 import org.pinion.config.load.LoadedConfig;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
-import org.pinion.spi.config.ConfigFiles.Setting;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.ConfigFiles.Setting;
 
 /** What a follower's own machine adds to the template: ports, storage, routing and the datastore. */
 class FollowerSetupTest {

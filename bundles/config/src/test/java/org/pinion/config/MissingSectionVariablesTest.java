@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.config.schema.ActiveSection;
-import org.pinion.spi.config.ConfigFiles;
+import org.pinion.spi.config.internal.ConfigFiles;
 
 class MissingSectionVariablesTest {
     private static final String ISSUER = "CLUSTER_OIDC_ISSUER";

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.config.load.LoadedConfig;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 
 class PeerConfigurationTest {
     @TempDir

@@ -25,8 +25,8 @@ import org.pinion.config.load.ComponentSelection;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ActiveSection;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
-import org.pinion.spi.config.ConfigFiles.Reading;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.ConfigFiles.Reading;
 
 /** A peer's folder for tests: a fresh one whose service.json is changed. */
 public record PeerDir(Path path) {

@@ -27,7 +27,7 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.json.model.denylist.DenylistRule;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;

@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** Stores the last usable version of each denylist file, whose rules apply if the file is broken when the peer starts. For one thread. */
 final class DenylistCopies {

@@ -34,10 +34,10 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.events.Event;
-import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.monitor.internal.AlertListener;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.pintracker.internal.StatusListener;
 
 /** Publishes the changes of the pin set, of local pin statuses and of connections, and alerts. Any thread. */
 @Component(

@@ -29,8 +29,8 @@ import org.pinion.common.Backoff;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.start.BackgroundStarts;
-import org.pinion.spi.start.PendingStart;
-import org.pinion.spi.start.Restartable;
+import org.pinion.spi.start.internal.PendingStart;
+import org.pinion.spi.start.internal.Restartable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

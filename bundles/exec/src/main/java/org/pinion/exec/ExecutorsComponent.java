@@ -27,8 +27,8 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.Workers;
-import org.pinion.spi.exec.Workload;
-import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.exec.internal.Workload;
+import org.pinion.spi.exec.internal.Workloads;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 

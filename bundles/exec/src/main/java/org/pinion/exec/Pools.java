@@ -19,8 +19,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.pinion.spi.exec.Workload;
-import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.exec.internal.Workload;
+import org.pinion.spi.exec.internal.Workloads;
 
 /** The pools that are there, and the sums of those that were. Any thread. */
 final class Pools {

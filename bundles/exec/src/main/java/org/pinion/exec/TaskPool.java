@@ -27,7 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.RunningCalls;
-import org.pinion.spi.exec.Workload;
+import org.pinion.spi.exec.internal.Workload;
 
 /**
  * The threads and the queue of a lane or of workers. A task goes to the thread that became idle last, so the others end even under a

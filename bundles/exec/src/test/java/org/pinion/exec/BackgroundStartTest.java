@@ -27,8 +27,8 @@ import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.start.PendingStart;
-import org.pinion.spi.start.Restartable;
+import org.pinion.spi.start.internal.PendingStart;
+import org.pinion.spi.start.internal.Restartable;
 
 class BackgroundStartTest {
     private final TestServices services = new TestServices();

@@ -42,8 +42,8 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
-import org.pinion.spi.exec.Workload;
-import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.exec.internal.Workload;
+import org.pinion.spi.exec.internal.Workloads;
 
 class ExecutorsComponentTest {
     private final ExecutorsComponent executors = new ExecutorsComponent();

@@ -40,7 +40,7 @@ import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.Secrets;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.toolkit.credential.Creator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -38,7 +38,7 @@ import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.InvitationRedeemer;
+import org.pinion.spi.config.internal.InvitationRedeemer;
 
 /** Redeems an invitation for {@code init --join}, with a temporary host that does not listen. */
 public final class JoinClient implements InvitationRedeemer {

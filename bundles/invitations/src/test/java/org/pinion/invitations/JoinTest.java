@@ -55,12 +55,12 @@ import org.pinion.json.model.invitations.OpenInvitation;
 import org.pinion.libp2p.host.NettyHostFactory;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.access.Users;
-import org.pinion.spi.config.ClusterSecrets;
-import org.pinion.spi.config.ConfigFiles;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
-import org.pinion.spi.config.InvitationRedeemer;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.access.internal.Users;
+import org.pinion.spi.config.internal.ClusterSecrets;
+import org.pinion.spi.config.internal.ConfigFiles;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.InvitationRedeemer;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.toolkit.credential.Creator;
 
 /** An invitation from its creation to the new peer's files, over real sockets. */

@@ -15,11 +15,9 @@
  * The JSON form of pins and of the other records that the REST API, its client, the command line and exported pin sets
  * share. This is a library for Pinion's own bundles, not a contract.
  */
-@Export
-@Version("1.3.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.json;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

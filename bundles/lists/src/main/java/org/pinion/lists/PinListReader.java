@@ -26,7 +26,7 @@ import org.pinion.common.text.LineReader;
 import org.pinion.common.text.TextDecoder;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /**
  * Reads a list of CIDs in bounded memory, and detects its encoding and format from its first lines: plain text with CIDs, paths

@@ -15,11 +15,9 @@
  * Reads lists of CIDs as text, JSON and CSV ({@link org.pinion.lists.PinListReader}), and writes pins as CSV ({@link
  * org.pinion.lists.PinCsv}). This is a library for Pinion's own bundles, not a contract.
  */
-@Export
-@Version("2.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.lists;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

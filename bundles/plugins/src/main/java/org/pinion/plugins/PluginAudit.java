@@ -13,9 +13,9 @@
  */
 package org.pinion.plugins;
 
-import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.access.internal.AuditLog;
 import org.pinion.spi.part.Part;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -219,7 +219,7 @@ final class PluginChanges {
                 name, id, release, services.participation().self().peer(), caller.user(), Rollout.NEW, false));
     }
 
-    /** See {@link org.pinion.spi.access.SealedValues#reseal}. The row of a running rollout belongs to the coordinator, and stays. */
+    /** See {@link org.pinion.spi.access.internal.SealedValues#reseal}. The row of a running rollout belongs to the coordinator, and stays. */
     int reseal() {
         int left = 0;
         // Equal releases stay equal.

@@ -30,7 +30,7 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.job.internal.Dormant;
 
 /** The routes of the commands {@code plugins} and {@code peers swap}, all of them for administrators. */
 record PluginEndpoints(Dormant<PluginsModule> module) {

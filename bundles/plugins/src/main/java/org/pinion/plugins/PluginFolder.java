@@ -29,7 +29,7 @@ import org.pinion.json.document.Documents;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.PeerFolder;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;

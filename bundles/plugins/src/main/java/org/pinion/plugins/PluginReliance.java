@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.pinion.spi.allocator.Allocator;
-import org.pinion.spi.cluster.Components;
+import org.pinion.spi.cluster.internal.Components;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;

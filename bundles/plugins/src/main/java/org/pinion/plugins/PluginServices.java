@@ -13,7 +13,7 @@
  */
 package org.pinion.plugins;
 
-import org.pinion.spi.access.Sealer;
+import org.pinion.spi.access.internal.Sealer;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.query.Queries;
 

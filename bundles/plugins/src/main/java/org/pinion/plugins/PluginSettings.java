@@ -29,7 +29,7 @@ import org.pinion.json.GoJson;
 import org.pinion.json.document.Documents;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.Sealer;
+import org.pinion.spi.access.internal.Sealer;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.Keyring;
 

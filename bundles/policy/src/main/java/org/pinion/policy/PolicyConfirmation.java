@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.policy.PolicyChange;
-import org.pinion.spi.config.ClusterPolicy;
+import org.pinion.spi.config.internal.ClusterPolicy;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;

@@ -21,7 +21,7 @@ import org.pinion.json.model.policy.PolicyChange;
 import org.pinion.json.model.policy.PolicySetting;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;

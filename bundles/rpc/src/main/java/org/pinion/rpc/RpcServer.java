@@ -35,7 +35,7 @@ import org.pinion.libp2p.api.ProtocolException;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.rpc.Frames.ServiceId;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Stream;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.observations.Span;
 
 /**

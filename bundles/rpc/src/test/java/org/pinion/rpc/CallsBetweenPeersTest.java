@@ -59,7 +59,7 @@ import org.pinion.spi.PinInfo;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;

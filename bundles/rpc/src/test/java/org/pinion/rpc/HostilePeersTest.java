@@ -49,7 +49,7 @@ import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamInput;
 import org.pinion.rpc.Frames.ServiceId;
 import org.pinion.spi.PinInfo;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.rpc.RpcException;

@@ -34,7 +34,7 @@ import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.HostSettings;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamInput;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.consensus.TrustPolicy;
 
 /** A caller and a server on two real hosts on loopback; the components behind the server are stubs. */

@@ -45,7 +45,7 @@ import org.pinion.libp2p.api.StreamInput;
 import org.pinion.libp2p.api.Traffic;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.observations.Operation;
 import org.pinion.spi.observations.OperationListener;

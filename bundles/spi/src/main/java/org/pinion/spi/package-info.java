@@ -17,7 +17,7 @@
  * <p>In this package and those below it, a type without {@link org.pinion.spi.PluginApi} is Pinion's own.
  */
 @Export
-@Version("1.7.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi;
 

@@ -27,11 +27,11 @@ import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinGroups.Group;
-import org.pinion.spi.state.PinGroups.Key;
+import org.pinion.spi.state.internal.PinGroups.Group;
+import org.pinion.spi.state.internal.PinGroups.Key;
 
 /** The rows behind {@link PinGroups}. */
 final class GroupRows {

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Column;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinGroups.Key;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinGroups.Key;
 
 /** Stages the {@link GroupRows} of changed pins, with one row of totals for each group in a batch. One thread at a time. */
 final class GroupWriter {

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 /** Compares the {@link GroupRows} with the pins by checksums, so that its memory does not depend on the number of groups. */
 final class GroupsCheck {

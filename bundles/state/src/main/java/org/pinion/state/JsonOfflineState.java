@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.JoinState;
-import org.pinion.spi.consensus.OfflineConsensus;
+import org.pinion.spi.consensus.internal.JoinState;
+import org.pinion.spi.consensus.internal.OfflineConsensus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
@@ -37,8 +37,8 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.state.OfflineState;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.OfflineState;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * The pin set as lines of JSON, read and written as streams. An import is checked whole before anything changes: the

@@ -30,8 +30,8 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.state.PinFile;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinFile;
+import org.pinion.spi.state.internal.PinText;
 
 /** Pins as lines of JSON, with times in the zone of this machine, as the reference writes them. */
 @Component(name = "org.pinion.state.text", service = PinText.class)

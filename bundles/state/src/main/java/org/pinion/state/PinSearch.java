@@ -29,11 +29,11 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinQuery;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * Answers queries in the order of the CIDs. Of the conditions that have an index, the one that the fewest pins meet leads,

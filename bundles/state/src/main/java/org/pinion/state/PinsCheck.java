@@ -22,10 +22,10 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.OfflineCheck;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.OfflineCheck;
 import org.pinion.spi.flow.Cursor;
 
 /** Compares the pins with their number and their indexes, which are made again from them. */

@@ -33,7 +33,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * The protobuf form of a pin.

@@ -39,7 +39,7 @@ import org.pinion.json.model.records.ImportedRecords;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.config.ClusterPolicy;
+import org.pinion.spi.config.internal.ClusterPolicy;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
@@ -47,7 +47,7 @@ import org.pinion.toolkit.internal.RestoreCheck;
 import org.pinion.toolkit.internal.RestoreRule;
 import org.pinion.toolkit.internal.SecretRecovery;
 import org.pinion.toolkit.table.TablePolicies;
-import org.pinion.toolkit.table.TableRestore;
+import org.pinion.toolkit.table.internal.TableRestore;
 
 /** Writes exported records into a running cluster. It deletes none, and an invalid line or a wrong recovery secret changes nothing. */
 final class RecordImport {

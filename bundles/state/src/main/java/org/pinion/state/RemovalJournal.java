@@ -19,15 +19,15 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.RemovedPins;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.RemovedPins;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinFile;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinFile;
 
 /** Pins in a temporary file, each as its length and its protobuf form. */
 final class SpooledPins implements PinFile {

@@ -40,11 +40,11 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinGroups;
 
 class DerivedRowsTest {
     private static final int ALL = Integer.MAX_VALUE;

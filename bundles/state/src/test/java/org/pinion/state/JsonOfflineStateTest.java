@@ -36,14 +36,14 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.consensus.OfflineConsensus;
+import org.pinion.spi.consensus.internal.OfflineConsensus;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.state.OfflineState;
+import org.pinion.spi.state.internal.OfflineState;
 
 class JsonOfflineStateTest {
     private static final OfflineConsensus OLD = batch -> batch.deleteRange(Space.ELEMENTS, new byte[0], StoredPins.END);

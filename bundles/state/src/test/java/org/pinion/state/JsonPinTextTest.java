@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinFile;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinFile;
+import org.pinion.spi.state.internal.PinText;
 
 class JsonPinTextTest {
     private static final String PIN = "{\"cid\":\"bafkqaaa\",\"type\":\"pin\",\"name\":\"größe\",\"max_depth\":-1}";

@@ -28,10 +28,10 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.ForwardingDatastore;
-import org.pinion.spi.datastore.OfflineCheck.Finding;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
+import org.pinion.spi.datastore.internal.OfflineCheck.Finding;
 
 class PinsCheckTest {
     private final MemoryStore store = new MemoryStore();

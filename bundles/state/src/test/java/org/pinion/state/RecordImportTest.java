@@ -27,7 +27,7 @@ import org.pinion.ipld.dag.DagCbor;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.records.ImportedRecords;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.toolkit.internal.SecretRecovery;
 

@@ -21,7 +21,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
-import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.start.internal.PendingStart;
 
 /** Judges the bundles of a deployment by their states, their components and the threads in their code. Any thread. */
 record BundleHealth(BundleContext context, ServiceComponentRuntime runtime, HangDetector hangs) {

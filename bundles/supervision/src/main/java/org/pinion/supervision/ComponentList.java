@@ -39,10 +39,10 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.common.features.FeatureCatalog;
-import org.pinion.spi.cluster.Components;
+import org.pinion.spi.cluster.internal.Components;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.http.HttpListening;
-import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.http.internal.HttpListening;
+import org.pinion.spi.start.internal.PendingStart;
 import org.pinion.toolkit.internal.Deployments;
 
 /**

@@ -25,7 +25,7 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.start.internal.PendingStart;
 
 /** Why a component is not active, in one line. Pure. */
 final class ComponentReason {

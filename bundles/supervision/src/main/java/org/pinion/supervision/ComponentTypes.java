@@ -37,7 +37,7 @@ final class ComponentTypes {
         BY_CONTRACT.put("org.pinion.spi.allocator.Allocator", "allocator");
         BY_CONTRACT.put("org.pinion.spi.ipfsconnector.IpfsConnector", "ipfsconnector");
         BY_CONTRACT.put("org.pinion.spi.datastore.Datastore", "datastore");
-        BY_CONTRACT.put("org.pinion.spi.state.PinState", "state");
+        BY_CONTRACT.put("org.pinion.spi.state.internal.PinState", "state");
         BY_CONTRACT.put("org.pinion.spi.rpc.RpcClient", "rpc");
         BY_CONTRACT.put("org.pinion.spi.adder.Adder", "adder");
         BY_CONTRACT.put("org.pinion.libp2p.api.HostFactory", "libp2p");

@@ -41,7 +41,7 @@ import org.apache.karaf.kar.KarService;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.startlevel.BundleStartLevel;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * Installs the features of a KAR or a features XML with Karaf's services. Karaf starts none of their bundles, because it has one

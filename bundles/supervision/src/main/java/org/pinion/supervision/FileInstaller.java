@@ -42,7 +42,7 @@ import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.Version;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.pinion.common.Waits;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

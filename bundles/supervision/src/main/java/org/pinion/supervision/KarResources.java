@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * Copies the files below {@code resources/} of a KAR into Karaf's folder, and takes them out again, which Karaf's KAR service never

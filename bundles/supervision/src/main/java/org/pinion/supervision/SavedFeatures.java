@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
 import org.apache.karaf.features.Feature;
 import org.apache.karaf.features.FeaturesService;
 import org.apache.karaf.features.Repository;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * The third-party features and repositories that were added in the shell. Karaf records them only in its bundle cache. Each line of the

@@ -25,8 +25,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.start.PendingStart;
-import org.pinion.spi.start.StartProgress;
+import org.pinion.spi.start.internal.PendingStart;
+import org.pinion.spi.start.internal.StartProgress;
 
 /**
  * Decides when the start of the bundles and components has finished, and logs what it waits for meanwhile. It polls, because the

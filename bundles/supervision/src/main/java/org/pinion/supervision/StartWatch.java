@@ -29,7 +29,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.start.StartProgress;
+import org.pinion.spi.start.internal.StartProgress;
 
 /**
  * Until the peer was ready once: ends the process when a component that service.json asks for is still being activated, or

@@ -43,10 +43,10 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.ReferenceDTO;
 import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 import org.pinion.spi.cluster.Health;
-import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpListening;
-import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.http.internal.HttpListening;
+import org.pinion.spi.start.internal.PendingStart;
 
 /**
  * Watches the components that service.json asks for. Until the peer was operational once, one that fails to start ends the process

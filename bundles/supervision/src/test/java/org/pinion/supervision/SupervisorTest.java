@@ -36,7 +36,7 @@ import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.Health;
-import org.pinion.spi.http.HttpListening;
+import org.pinion.spi.http.internal.HttpListening;
 
 class SupervisorTest {
     private static final String REST = "org.pinion.api.restapi";

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.health.Problem;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.webhooks.QueuedMessage.Phase;
 
 /**

@@ -19,7 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.health.ClusterHealth;
+import org.pinion.spi.health.internal.ClusterHealth;
 import org.pinion.webhooks.WebhookProtocol.Offer;
 
 /** Turns the problems that begin or end into messages, on the sender. For the lane. */

@@ -19,7 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.access.Sealer;
+import org.pinion.spi.access.internal.Sealer;
 import org.pinion.toolkit.credential.Creator;
 import org.pinion.toolkit.internal.Keyring;
 import org.pinion.toolkit.table.RowCodec;

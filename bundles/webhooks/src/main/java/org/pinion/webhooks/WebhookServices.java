@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.Sealer;
+import org.pinion.spi.access.internal.Sealer;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.json.model.webhooks.NewWebhook;
-import org.pinion.spi.access.SealedValues;
+import org.pinion.spi.access.internal.SealedValues;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Part;

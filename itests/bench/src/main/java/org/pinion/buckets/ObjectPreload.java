@@ -32,14 +32,14 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.Documents;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.internal.PinVersions;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Write;
 import org.pinion.toolkit.claim.ClaimEnd;
-import org.pinion.toolkit.table.ChangeLogs;
+import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /** Makes the commits and pins of one bucket, for a benchmark's stopped peers. It is in this package to use the real rows. */
 public final class ObjectPreload {

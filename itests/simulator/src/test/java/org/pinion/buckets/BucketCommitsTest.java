@@ -32,7 +32,7 @@ import org.pinion.buckets.api.Precondition;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.CredentialTerms;
+import org.pinion.spi.access.internal.CredentialTerms;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;

@@ -44,8 +44,8 @@ import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.CredentialTerms;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.CredentialTerms;
 import org.pinion.spi.records.ClusterRecords;
 
 /** A write whose holders prove their copies by receipts, and whose pin follows its commit. */

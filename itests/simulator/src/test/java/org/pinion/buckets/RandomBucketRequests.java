@@ -32,7 +32,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.CredentialTerms;
+import org.pinion.spi.access.internal.CredentialTerms;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.table.Commits;

@@ -31,7 +31,7 @@ import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.access.ObjectCount;
+import org.pinion.spi.access.internal.ObjectCount;
 
 /** One seed of concurrent requests for a few keys, through {@link MajorityFaults}. Even seeds run CRDT, and odd ones Raft. */
 final class RandomBucketRun {

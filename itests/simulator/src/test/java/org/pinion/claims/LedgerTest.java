@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.itests.simulator.Feature;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
-import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;

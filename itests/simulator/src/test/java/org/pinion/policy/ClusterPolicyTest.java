@@ -46,14 +46,14 @@ import org.pinion.itests.simulator.SimulatedProcess;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.Sealer;
-import org.pinion.spi.config.ClusterPolicy;
-import org.pinion.spi.config.LiveConfig;
-import org.pinion.spi.config.PolicyEntry;
-import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.access.internal.AuditLog;
+import org.pinion.spi.access.internal.Sealer;
+import org.pinion.spi.config.internal.ClusterPolicy;
+import org.pinion.spi.config.internal.LiveConfig;
+import org.pinion.spi.config.internal.PolicyEntry;
+import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.spi.records.ClusterRecords;
 
 class ClusterPolicyTest {

@@ -31,7 +31,7 @@ import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.internal.LiveConfig;
 
 class PeerSettingsTest {
     private static final String TTL = "informer.disk.metric_ttl";

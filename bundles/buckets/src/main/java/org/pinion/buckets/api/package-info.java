@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Buckets: replicated, mutable folders whose objects are pins. APIs such as S3 are built on this package. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.buckets.api;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

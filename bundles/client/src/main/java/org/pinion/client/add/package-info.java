@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The options of commands that add content, and local files as its source. */
-@Export
-@Version("1.4.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.client.add;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

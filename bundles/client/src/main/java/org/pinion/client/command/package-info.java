@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Command-line parsing: options, their values and help text. */
-@Export
-@Version("1.3.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.client.command;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

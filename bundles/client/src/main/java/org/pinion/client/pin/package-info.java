@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The options of commands that create a pin or wait for its status. */
-@Export
-@Version("1.3.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.client.pin;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

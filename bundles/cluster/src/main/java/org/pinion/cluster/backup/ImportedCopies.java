@@ -25,7 +25,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.NotRestored;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;

@@ -34,14 +34,14 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinsetImport;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.owner.NotRestored;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /** Writes pins from a backup or from another cluster into the pin set, changing them as little as possible. */
 final class PinRestorer {

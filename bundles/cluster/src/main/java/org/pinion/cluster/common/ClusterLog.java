@@ -20,7 +20,7 @@ import java.util.List;
 import org.pinion.common.PeerSize;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.config.GoDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

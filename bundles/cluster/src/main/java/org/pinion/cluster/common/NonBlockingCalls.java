@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.part.Part;
 
 /**

@@ -32,8 +32,8 @@ import org.pinion.spi.Alert;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.health.Reach;
-import org.pinion.spi.health.ReachSource;
-import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.health.internal.ReachSource;
+import org.pinion.spi.monitor.internal.AlertListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -13,7 +13,7 @@
  */
 package org.pinion.cluster.common;
 
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.RecordCommits;
 import org.pinion.toolkit.internal.NodeReceipts;

@@ -21,8 +21,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.internal.PinReconciler;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
 

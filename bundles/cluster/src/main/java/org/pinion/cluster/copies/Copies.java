@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 /**
  * The copies of one pin, or of all pins of a group that no peer has reported as unfinished.

@@ -32,8 +32,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * One look at the copies of all pins. It reads the pins that some peer reports as unfinished, and takes the others from the totals of

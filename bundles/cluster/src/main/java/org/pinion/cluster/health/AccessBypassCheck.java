@@ -24,12 +24,12 @@ import org.pinion.cluster.heartbeat.MemberProfile;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.consensus.internal.NamedCluster;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.part.Part;
 
 /** Reports members through which somebody could change pins without a role: see the two {@link ProblemCodes}. Any thread. */

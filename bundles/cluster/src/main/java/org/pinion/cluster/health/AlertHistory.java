@@ -18,8 +18,8 @@ import java.util.List;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Alert;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.monitor.internal.AlertListener;
 import org.pinion.spi.part.Part;
 
 /** Keeps the latest alerts for {@code health alerts}. A follower keeps only those about itself. Any thread. */

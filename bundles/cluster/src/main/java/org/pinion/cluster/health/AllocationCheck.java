@@ -30,14 +30,14 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.ClusterHealth;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.MemberState;
 

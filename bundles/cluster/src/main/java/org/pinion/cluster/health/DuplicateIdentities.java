@@ -30,11 +30,11 @@ import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.Host;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.part.Part;
 
 /**

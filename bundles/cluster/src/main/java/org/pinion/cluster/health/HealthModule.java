@@ -26,10 +26,10 @@ import org.pinion.cluster.heartbeat.IpfsIdCache;
 import org.pinion.cluster.placement.PinAllocator;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.health.ReachSource;
-import org.pinion.spi.monitor.AlertListener;
+import org.pinion.spi.health.internal.ClusterHealth;
+import org.pinion.spi.health.internal.ReachSource;
+import org.pinion.spi.monitor.internal.AlertListener;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.toolkit.internal.UnderReplicatedPins;
 

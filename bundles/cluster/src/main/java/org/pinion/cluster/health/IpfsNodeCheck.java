@@ -18,9 +18,9 @@ import java.util.List;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.heartbeat.IpfsIdCache;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 
 /** Reports a problem when this peer's IPFS node does not respond. Any thread. */
 final class IpfsNodeCheck implements ProblemSource {

@@ -26,7 +26,7 @@ import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.allocator.Allocator;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;

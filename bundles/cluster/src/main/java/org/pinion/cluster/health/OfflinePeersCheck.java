@@ -21,8 +21,8 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.MemberList;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.ReplicaController;
 

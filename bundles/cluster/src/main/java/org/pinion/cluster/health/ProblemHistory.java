@@ -24,8 +24,8 @@ import java.util.function.Function;
 import org.pinion.cluster.health.ProblemDebouncer.Change;
 import org.pinion.cluster.health.ProblemDebouncer.ProblemKey;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ClusterProblem;
+import org.pinion.spi.health.internal.ClusterHealth;
 
 /** The current and past problems of all peers. One thread writes, any thread reads. */
 final class ProblemHistory implements ClusterHealth {

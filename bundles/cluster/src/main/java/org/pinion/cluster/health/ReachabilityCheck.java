@@ -20,11 +20,11 @@ import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.common.ProblemSources;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.PublicNetwork;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.health.Reach;
-import org.pinion.spi.health.ReachSource;
+import org.pinion.spi.health.internal.LastingProblem;
+import org.pinion.spi.health.internal.ReachSource;
 import org.pinion.spi.part.Part;
 
 /** Reports whether peers outside this peer's network can reach its cluster host. Any thread. */

@@ -14,7 +14,7 @@
 package org.pinion.cluster.health;
 
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 
 /** Explains in the text of a problem what happens to the pins of an offline peer under this peer's settings. */
 final class RepinningAdvice {

@@ -33,7 +33,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.owner.OwnerMarks;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 import org.pinion.toolkit.internal.OwnerLookup;
 import org.pinion.toolkit.job.JobRun;
 

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.monitor.PeerClocks;
+import org.pinion.spi.monitor.internal.PeerClocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.AgreedTime;

@@ -25,11 +25,11 @@ import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.config.GoDuration;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.monitor.Monitor;
-import org.pinion.spi.monitor.PeerClocks;
+import org.pinion.spi.monitor.internal.PeerClocks;
 import org.pinion.spi.part.Part;
 
 /** Reports clock skew between this peer and the live members. Any thread. */

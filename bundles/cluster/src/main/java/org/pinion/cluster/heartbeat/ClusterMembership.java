@@ -26,7 +26,7 @@ import org.pinion.cluster.heartbeat.MembershipInputs.Fact;
 import org.pinion.cluster.heartbeat.MembershipInputs.PeerFacts;
 import org.pinion.cluster.heartbeat.MembershipInputs.TrustScope;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.MemberState.Role;
 import org.pinion.toolkit.internal.MembershipSnapshot;

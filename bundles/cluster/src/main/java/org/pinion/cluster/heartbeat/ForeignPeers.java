@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.toolkit.internal.MemberState;
 
 /** Reports live peers that have the network secret of this cluster but belong to another one. Any thread. */

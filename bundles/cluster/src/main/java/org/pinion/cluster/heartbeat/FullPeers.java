@@ -21,9 +21,9 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 

@@ -32,7 +32,7 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.informer.Informer;
 import org.pinion.spi.informer.Informer.Reading;
-import org.pinion.spi.informer.InformerTrigger;
+import org.pinion.spi.informer.internal.InformerTrigger;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.slf4j.Logger;

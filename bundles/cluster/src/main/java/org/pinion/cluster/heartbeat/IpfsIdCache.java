@@ -24,7 +24,7 @@ import org.pinion.cluster.common.PluginCalls;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 

@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;

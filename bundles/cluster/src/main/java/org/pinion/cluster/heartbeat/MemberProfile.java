@@ -18,8 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.config.internal.ClusterSettings;
+import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.toolkit.internal.RemovalState;
 
 /**

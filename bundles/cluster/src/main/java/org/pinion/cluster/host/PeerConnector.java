@@ -39,7 +39,7 @@ import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.PeerAddresses;
 import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.Peerstore;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.slf4j.Logger;

@@ -21,8 +21,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.TextFile;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.config.internal.TextFile;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -22,7 +22,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.PeerInfo;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.exec.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -25,7 +25,7 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;

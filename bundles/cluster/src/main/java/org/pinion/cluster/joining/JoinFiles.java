@@ -23,9 +23,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.config.PeerFolder;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.config.internal.JoinSettings;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.FounderFile;
 

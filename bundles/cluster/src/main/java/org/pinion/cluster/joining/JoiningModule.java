@@ -21,10 +21,10 @@ import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostListener;
 import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.Registration;
-import org.pinion.spi.consensus.BootstrapListener;
-import org.pinion.spi.consensus.JoinState;
+import org.pinion.spi.consensus.internal.BootstrapListener;
+import org.pinion.spi.consensus.internal.JoinState;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.monitor.MetricListener;
+import org.pinion.spi.monitor.internal.MetricListener;
 import org.pinion.spi.part.Part;
 
 /** Assembles this package: the {@link JoinState} service, and the admission of other peers. */

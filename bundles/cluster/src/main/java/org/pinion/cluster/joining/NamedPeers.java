@@ -29,9 +29,9 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.part.Part;
 
 /** The other peers whose addresses the operator has given to this one. Any thread; blocks while a name is resolved. */

@@ -39,10 +39,10 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsnode.LocalPins;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.pintracker.UnpinRetention;
-import org.pinion.spi.state.PinState;
-import org.pinion.spi.state.RemovedPins;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.spi.state.internal.RemovedPins;
+import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.toolkit.internal.KeptTally;
 
 /** Reports the pins of the IPFS node that are not in the pin set, and that neither the trash nor a deferred unpin explains. Any thread. */

@@ -25,7 +25,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ConnectGraph;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.PeerInfo;
-import org.pinion.spi.cluster.Peers;
+import org.pinion.spi.cluster.internal.Peers;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Workers;

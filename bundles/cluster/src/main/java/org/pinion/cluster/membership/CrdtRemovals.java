@@ -26,7 +26,7 @@ import org.pinion.json.document.DocumentField;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.PeerRemoval;
-import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.internal.NamedCluster;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;

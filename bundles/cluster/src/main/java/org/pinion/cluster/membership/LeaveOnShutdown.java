@@ -26,7 +26,7 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.exec.Workers;

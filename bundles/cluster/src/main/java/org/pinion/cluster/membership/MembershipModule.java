@@ -21,7 +21,7 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.cluster.PeerRemoval;
-import org.pinion.spi.cluster.Peers;
+import org.pinion.spi.cluster.internal.Peers;
 import org.pinion.spi.health.ProblemSource;
 
 /** Assembles this package: the {@link Peers} and {@link PeerRemoval} services, and what follows a join or a removal. */

@@ -24,7 +24,7 @@ import org.pinion.cluster.host.RoutedHost;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;

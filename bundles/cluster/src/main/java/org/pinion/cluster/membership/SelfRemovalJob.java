@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.ClusterLog;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;

@@ -27,7 +27,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.SettingDifference;
-import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;

@@ -44,19 +44,19 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Permission;
-import org.pinion.spi.health.ClusterHealth;
+import org.pinion.spi.health.internal.ClusterHealth;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.privacy.PublicBuckets;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.FreeSpace;
 
 /** The route and command {@code overview}. It asks no offline member, and responds within seconds if one hangs. Any thread. */

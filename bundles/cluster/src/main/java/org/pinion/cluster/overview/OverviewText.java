@@ -22,7 +22,7 @@ import org.pinion.json.model.jobs.PeerJobs;
 import org.pinion.json.model.overview.ClusterOverview.OverviewMember;
 import org.pinion.json.model.overview.ClusterOverview.OverviewPins;
 import org.pinion.json.model.overview.ClusterOverview.OverviewProblem;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** Builds the screen of {@code overview}, section by section. For one thread. */

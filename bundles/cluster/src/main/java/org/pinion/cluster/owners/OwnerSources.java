@@ -28,7 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.internal.PinVersions;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.OwnerSource;

@@ -26,7 +26,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;

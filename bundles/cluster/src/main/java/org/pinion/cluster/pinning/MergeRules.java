@@ -21,7 +21,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.placement.PlacementRules;
 
 /** Decides what an existing pin becomes when a request is merged into it. Pure. */

@@ -34,7 +34,7 @@ import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinTerms;

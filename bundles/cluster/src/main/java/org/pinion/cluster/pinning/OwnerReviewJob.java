@@ -35,8 +35,8 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.KeyQueue;
 
 /**
  * Makes pins and owners converge in the background, after concurrent changes, crashes, and writes of peers that know nothing of owners.

@@ -15,11 +15,11 @@ package org.pinion.cluster.pinning;
 
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.spi.PinInfo;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.pintracker.PeriodicRecovery;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.internal.PeriodicRecovery;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;

@@ -23,7 +23,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
 
 /**
  * Validates pins and fills in their options. Pure. A refusal has the reference's text, and an error code that maps to

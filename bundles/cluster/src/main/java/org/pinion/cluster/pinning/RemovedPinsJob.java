@@ -22,18 +22,18 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.owners.Ownership;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.internal.PinVersions;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.internal.RemovedSharedPins;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 
 /** Deletes the rows of {@link RemovedSharedPins} that no review needs any more. It also runs on followers, which review nothing. Any thread. */
 final class RemovedPinsJob {

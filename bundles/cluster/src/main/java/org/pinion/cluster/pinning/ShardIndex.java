@@ -37,10 +37,10 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinIndexes;
+import org.pinion.spi.state.internal.PinState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

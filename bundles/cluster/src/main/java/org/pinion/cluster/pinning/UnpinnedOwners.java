@@ -22,15 +22,15 @@ import org.pinion.cluster.owners.OwnerSources;
 import org.pinion.cluster.owners.Ownership;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.toolkit.internal.RemovedSharedPins;
 
 /**

@@ -35,7 +35,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 

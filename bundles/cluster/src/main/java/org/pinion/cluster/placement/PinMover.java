@@ -30,16 +30,16 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.PinVersions;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinVersions;
+import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.StorageRule;
 
 /**

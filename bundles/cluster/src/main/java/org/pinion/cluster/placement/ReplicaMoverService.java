@@ -33,7 +33,7 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.pintracker.RetainedCopies;
+import org.pinion.spi.pintracker.internal.RetainedCopies;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.spi.rpc.RpcClient;

@@ -22,9 +22,9 @@ import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** Reports the online members that may not hold content because they are less private than the cluster, including this one. Any thread. */

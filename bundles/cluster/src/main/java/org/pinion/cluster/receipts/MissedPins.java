@@ -22,7 +22,7 @@ import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.writes.EndedWrites;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.CopyStore.Receipt;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;

@@ -31,7 +31,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.RecordCommits;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.CopyStore.Receipt;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;

@@ -24,14 +24,14 @@ import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.RecordCommits;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.OwnerLookup;
 
 /** Recognizes the writes that were acknowledged before their pins have arrived, so that no status calls them unpinned. Any thread; never blocks. */

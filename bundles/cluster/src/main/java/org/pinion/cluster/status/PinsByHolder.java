@@ -27,9 +27,9 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinState;
-import org.pinion.toolkit.job.GroupScans;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.toolkit.job.internal.GroupScans;
 
 /** Selects pins by their holders, from the pin set's index if it has one. Thread-safe; blocks on the disk. */
 public final class PinsByHolder {

@@ -32,7 +32,7 @@ import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

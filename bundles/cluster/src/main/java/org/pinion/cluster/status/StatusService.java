@@ -50,13 +50,13 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.PinStatuses;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.cluster.internal.PinStatuses;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.exec.InlineCapable;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.exec.Workers;
+import org.pinion.spi.exec.internal.InlineCapable;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinTracker;
@@ -64,7 +64,7 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethod;
 import org.pinion.spi.rpc.RpcMethods;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Implements {@link PinStatuses}: status and recovery, from this peer's tracker and those of the other peers. */
 public final class StatusService implements PinStatuses, InlineCapable {

@@ -30,7 +30,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.CopyState;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.query.Queries;
 
 /** The holder's side of a wait: reports this peer's copies, and notifies each caller once when one of them changes. Thread-safe. */

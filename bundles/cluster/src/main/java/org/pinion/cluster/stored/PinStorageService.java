@@ -28,7 +28,7 @@ import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.StorageRule;
-import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.job.internal.Dormant;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 

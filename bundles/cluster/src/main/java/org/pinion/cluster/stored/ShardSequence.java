@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * The pins of sharded content, which are awaited one after the other: the cluster DAG, and then the shards that it lists. It takes

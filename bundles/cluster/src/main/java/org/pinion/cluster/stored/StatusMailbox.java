@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
 

@@ -34,7 +34,7 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.stored.OwnTerms;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;

@@ -20,8 +20,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.StatusListener;
-import org.pinion.toolkit.job.DormantListener;
+import org.pinion.spi.pintracker.internal.StatusListener;
+import org.pinion.toolkit.job.internal.DormantListener;
 
 /** Reports the CIDs whose pin or local status has changed. It is on the path of a pin only while it is switched on. Thread-safe. */
 final class WatchedPinListener implements PinsetListener, StatusListener {

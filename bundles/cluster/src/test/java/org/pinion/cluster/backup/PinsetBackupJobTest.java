@@ -38,10 +38,10 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.config.BackupSettings;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
 import org.pinion.spi.config.PeerFolder;
+import org.pinion.spi.config.internal.BackupSettings;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
@@ -49,8 +49,8 @@ import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordText;
-import org.pinion.spi.state.PinFile;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinFile;
+import org.pinion.spi.state.internal.PinText;
 import org.pinion.toolkit.internal.ClusterPrivacy;
 
 class PinsetBackupJobTest {

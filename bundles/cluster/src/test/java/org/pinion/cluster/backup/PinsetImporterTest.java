@@ -41,9 +41,9 @@ import org.pinion.spi.cluster.PinsetImport.Wishes;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinFile;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinFile;
+import org.pinion.spi.state.internal.PinText;
 import org.pinion.toolkit.internal.ClusterPrivacy;
 
 class PinsetImporterTest {

@@ -42,9 +42,9 @@ import org.pinion.spi.Alert;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.internal.ClusterHealth;
 
 class ClusterHealthTest {
     private final Fakes fakes = new Fakes();

@@ -38,8 +38,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.consensus.NamedCluster.Affiliation;
+import org.pinion.spi.config.internal.ClusterSettings;
+import org.pinion.spi.consensus.internal.NamedCluster.Affiliation;
 import org.pinion.spi.rpc.RpcException;
 
 /** Peers of another cluster, missing trust and duplicated identities. */

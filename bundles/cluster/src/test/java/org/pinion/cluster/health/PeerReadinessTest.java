@@ -29,7 +29,7 @@ import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.start.StartProgress;
+import org.pinion.spi.start.internal.StartProgress;
 
 class PeerReadinessTest {
     private final Fakes fakes = new Fakes();

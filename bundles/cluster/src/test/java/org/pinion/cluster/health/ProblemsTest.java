@@ -40,7 +40,7 @@ import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.PeerInfo;
 import org.pinion.spi.health.Problem;
-import org.pinion.spi.monitor.PeerClocks;
+import org.pinion.spi.monitor.internal.PeerClocks;
 
 /** A peer's problems are reported by the peer itself and by the other members. */
 class ProblemsTest {

@@ -45,13 +45,13 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.internal.NamedCluster;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.rpc.RpcException;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 class ReplicaCountJobTest {
     private static final PeerId PINION = peer(2);

@@ -29,8 +29,8 @@ import org.pinion.cluster.heartbeat.MembershipInputs.Local;
 import org.pinion.cluster.heartbeat.MembershipInputs.PeerFacts;
 import org.pinion.cluster.heartbeat.MembershipInputs.TrustScope;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.consensus.TrustInForce;
+import org.pinion.spi.config.internal.ClusterSettings;
+import org.pinion.spi.consensus.internal.TrustInForce;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.toolkit.internal.MemberState;
 

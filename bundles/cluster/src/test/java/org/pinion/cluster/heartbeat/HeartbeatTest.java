@@ -26,7 +26,7 @@ import org.pinion.cluster.common.Fakes;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.spi.Metric;
 import org.pinion.spi.informer.Informer;
-import org.pinion.spi.informer.InformerTrigger;
+import org.pinion.spi.informer.internal.InformerTrigger;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.monitor.Monitor;
 

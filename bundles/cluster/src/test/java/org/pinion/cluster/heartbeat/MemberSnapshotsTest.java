@@ -31,12 +31,12 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Peerstore;
 import org.pinion.spi.Metric;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.consensus.NamedCluster;
-import org.pinion.spi.consensus.TrustInForce;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.consensus.TrustPolicy;
-import org.pinion.spi.consensus.TrustSource;
+import org.pinion.spi.consensus.internal.NamedCluster;
+import org.pinion.spi.consensus.internal.TrustInForce;
+import org.pinion.spi.consensus.internal.TrustSource;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.privacy.Privacy;
 

@@ -23,8 +23,8 @@ import org.pinion.cluster.common.Fakes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
-import org.pinion.spi.consensus.NamedCluster;
-import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.internal.NamedCluster;
+import org.pinion.spi.consensus.internal.Quorum;
 
 /** Pings of other peers, as the monitor of a fake peer holds them. */
 public final class Pings {

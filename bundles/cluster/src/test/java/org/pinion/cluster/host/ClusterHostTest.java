@@ -49,11 +49,11 @@ import org.pinion.libp2p.api.RoutingSettings;
 import org.pinion.libp2p.api.Routings;
 import org.pinion.libp2p.api.SecureChannel;
 import org.pinion.libp2p.api.Topic;
-import org.pinion.spi.cluster.Bandwidth;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.cluster.internal.Bandwidth;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.observations.FigureSource;
 
 class ClusterHostTest {

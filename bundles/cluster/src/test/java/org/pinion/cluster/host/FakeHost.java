@@ -38,7 +38,7 @@ import org.pinion.libp2p.api.Reachability;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamHandler;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 
 /** A host without a network: dials reach the peers in {@link #reachable}. */
 public final class FakeHost implements Host, Peerstore {

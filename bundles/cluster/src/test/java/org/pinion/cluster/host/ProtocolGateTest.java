@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.libp2p.api.PeerInfo;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 
 class ProtocolGateTest {
     private static final PeerId OTHER = peer(9);

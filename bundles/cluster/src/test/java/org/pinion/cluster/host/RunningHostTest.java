@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.libp2p.api.ConnectionLimits;
 import org.pinion.libp2p.api.PubSubSettings;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
 
 class RunningHostTest {
     @Test

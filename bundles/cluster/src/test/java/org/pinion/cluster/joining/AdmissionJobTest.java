@@ -34,11 +34,11 @@ import org.pinion.cluster.heartbeat.MemberProfile;
 import org.pinion.cluster.heartbeat.Pings;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
-import org.pinion.spi.access.AuditLog;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.access.internal.AuditLog;
 import org.pinion.spi.config.Secrets;
-import org.pinion.spi.consensus.JoinState;
-import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.config.internal.JoinSettings;
+import org.pinion.spi.consensus.internal.JoinState;
+import org.pinion.spi.consensus.internal.NamedCluster;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.toolkit.internal.TrustTables;
 

@@ -31,18 +31,18 @@ import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterPolicy;
-import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterPolicy;
+import org.pinion.spi.config.internal.ClusterSettings;
+import org.pinion.spi.config.internal.JoinSettings;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.JoinState;
-import org.pinion.spi.consensus.NamedCluster;
-import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.consensus.internal.JoinState;
+import org.pinion.spi.consensus.internal.NamedCluster;
+import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.start.StartProgress;
+import org.pinion.spi.start.internal.StartProgress;
 import org.pinion.toolkit.internal.ClusterPrivacy;
 
 class JoinJobTest extends JoiningFixture {

@@ -31,9 +31,9 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
-import org.pinion.spi.config.JoinSettings;
 import org.pinion.spi.config.PeerFolder;
-import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.config.internal.JoinSettings;
+import org.pinion.spi.consensus.internal.NamedCluster;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.records.RecordSync;
 

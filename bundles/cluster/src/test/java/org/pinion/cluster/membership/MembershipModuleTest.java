@@ -37,8 +37,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.PeerInfo;
-import org.pinion.spi.cluster.Peers;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Peers;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 

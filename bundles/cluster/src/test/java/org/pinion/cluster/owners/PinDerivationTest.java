@@ -32,7 +32,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.internal.PinVersions;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;

@@ -25,7 +25,7 @@ import org.pinion.cluster.common.FakeOwners;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.internal.PinVersions;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.owner.PinTerms;

@@ -34,8 +34,8 @@ import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
-import org.pinion.spi.config.Replication;
+import org.pinion.spi.cluster.internal.PinMerger;
+import org.pinion.spi.config.internal.Replication;
 import org.pinion.spi.datastore.Datastore;
 
 /** Merges through the service that the APIs call. */

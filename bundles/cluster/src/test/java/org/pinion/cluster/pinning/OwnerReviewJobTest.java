@@ -33,7 +33,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.owner.PinOwners;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.internal.JobAssignment;
 import org.pinion.toolkit.internal.ManagedJob;
 import org.pinion.toolkit.job.JobRun;

@@ -22,8 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.pinion.cluster.common.Fakes;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.pintracker.PeriodicRecovery;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.internal.PeriodicRecovery;
 
 /** Periodic recovery does not retry permanent failures. */
 class PeriodicRecoveryTest {

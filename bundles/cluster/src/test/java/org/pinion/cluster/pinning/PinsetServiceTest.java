@@ -35,7 +35,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.config.ClusterSettings.PinOnly;
+import org.pinion.spi.config.internal.ClusterSettings.PinOnly;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.monitor.Monitor;

@@ -31,8 +31,8 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.state.PinState;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 class TrackerFeedTest {
     private static final Map<String, Object> PLAIN = Map.of("objectClass", new String[] {PinTracker.class.getName()});

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Pinion's Karaf features: their groups and profiles, the set that a peer's settings choose, and the messages about absent ones. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.common.features;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -40,8 +40,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.cluster.Versions;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.cluster.internal.Versions;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.tls.SystemTrust;
 
 /**

@@ -15,11 +15,9 @@
  * The parsers of ranges, entity tags, numbers and dates that all HTTP servers and clients share, and the client for a peer's
  * requests to outside servers.
  */
-@Export
-@Version("1.2.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.common.http;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

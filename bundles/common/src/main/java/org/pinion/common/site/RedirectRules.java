@@ -27,7 +27,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /**
  * The usable rules of a site's {@code _redirects} file, and the faults of its other lines. Immutable.

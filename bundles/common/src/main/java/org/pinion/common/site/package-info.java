@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** How a site is read: its pages, symbolic links and redirect rules. The gateway and the check before a publish share it. */
-@Export
-@Version("1.2.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.common.site;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Reads text files that people wrote or exported, whatever their encoding, line ends and blanks. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.common.text;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** What the client and the adder share in an incremental upload. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.common.upload;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -16,7 +16,7 @@ package org.pinion.config.check;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.config.internal.ConfigFiles.Store;
 
 /** Checks before the start that the datastore's folder is writable or can be created. It opens and creates nothing. */
 public final class DatastoreFolderCheck {

@@ -23,8 +23,8 @@ import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.SectionNames;
 import org.pinion.config.schema.SettingValues;
-import org.pinion.spi.config.ConfigFiles.Store;
-import org.pinion.spi.config.TextFile;
+import org.pinion.spi.config.internal.ConfigFiles.Store;
+import org.pinion.spi.config.internal.TextFile;
 
 /**
  * Detects a datastore of the Go implementation in a peer folder that has no Pinion datastore yet. That datastore is

@@ -28,8 +28,8 @@ import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.file.RemoteConfigSource;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.schema.Schema;
-import org.pinion.spi.config.ByteSize;
-import org.pinion.spi.config.FollowerShare;
+import org.pinion.spi.config.internal.ByteSize;
+import org.pinion.spi.config.internal.FollowerShare;
 
 /**
  * Derives a follower's configuration from the template that the cluster's operator published. The template's

@@ -26,7 +26,7 @@ import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.ipld.multiformats.PublicKey;
-import org.pinion.spi.config.TextFile;
+import org.pinion.spi.config.internal.TextFile;
 
 /**
  * A peer's ID and private key, as stored in identity.json. The key never appears in messages.

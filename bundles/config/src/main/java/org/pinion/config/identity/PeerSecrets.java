@@ -21,8 +21,8 @@ import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.ClusterSecretHex;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
-import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.config.internal.ClusterSecrets;
 
 /**
  * Holds this peer's keys and credentials and keeps them out of messages. The secrets of sections can change at run

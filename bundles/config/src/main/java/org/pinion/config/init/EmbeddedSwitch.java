@@ -33,8 +33,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.NodeSwitch;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.config.internal.NodeSwitch;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** Moves a stopped peer from Kubo to the embedded node. Nothing is written before everything is checked. */
 public final class EmbeddedSwitch implements NodeSwitch {

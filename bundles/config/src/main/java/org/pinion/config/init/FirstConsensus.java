@@ -30,7 +30,7 @@ import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SectionNames;
 import org.pinion.config.schema.SettingValues;
-import org.pinion.spi.config.ConfigFiles;
+import org.pinion.spi.config.internal.ConfigFiles;
 
 /**
  * Lets {@code --consensus} choose the consensus of a peer that has no state yet, as in IPFS Cluster 0.11. The choice is saved in

@@ -22,8 +22,8 @@ import org.pinion.config.file.ServiceFile;
 import org.pinion.config.identity.IdentityFile;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.config.ConfigFiles;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.config.internal.ConfigFiles;
+import org.pinion.spi.config.internal.JoinSettings;
 
 /** The files with which {@code init} tells the first start whether the peer founds a cluster or joins one. */
 final class FirstStartFiles {

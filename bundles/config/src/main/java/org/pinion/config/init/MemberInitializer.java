@@ -33,11 +33,11 @@ import org.pinion.config.schema.SectionNames;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
-import org.pinion.spi.config.ConfigFiles.InitResult;
-import org.pinion.spi.config.InvitationRedeemer;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.ConfigFiles.InitResult;
+import org.pinion.spi.config.internal.InvitationRedeemer;
 
-/** Creates the files of an invited peer, as {@link org.pinion.spi.config.MemberFiles#init} describes. For one use. */
+/** Creates the files of an invited peer, as {@link org.pinion.spi.config.internal.MemberFiles#init} describes. For one use. */
 public final class MemberInitializer {
     private static final String ROUTING = "CLUSTER_EMBEDDED_ROUTING";
 

@@ -78,7 +78,7 @@ public record MemberTemplate(
     private static final Set<String> POLICIES =
             Set.of("maintenance.placement", "maintenance.repair", "maintenance.rebalance");
 
-    /** As {@link org.pinion.spi.config.MemberTemplates#create}. */
+    /** As {@link org.pinion.spi.config.internal.MemberTemplates#create}. */
     public static MemberTemplate of(ConfigRevision running, Map<PeerId, Boolean> trust, List<Multiaddr> peers) {
         if (running.loaded().values("cluster").bool("follower_mode")) {
             throw new ClusterException(

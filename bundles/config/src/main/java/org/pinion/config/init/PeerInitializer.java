@@ -54,9 +54,9 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
-import org.pinion.spi.config.ConfigFiles.InitResult;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.ConfigFiles.InitResult;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** Makes service.json, identity.json and peerstore as the reference's {@code init}. Nothing is written before all is checked. */
 public final class PeerInitializer {

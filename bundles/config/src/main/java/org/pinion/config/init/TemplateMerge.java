@@ -25,7 +25,7 @@ import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SectionReader;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
-import org.pinion.spi.config.ConfigFiles;
+import org.pinion.spi.config.internal.ConfigFiles;
 
 /**
  * Puts the values of a {@link MemberTemplate} over the sections of a new service.json.

@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.ConfigFiles.Listener;
+import org.pinion.spi.config.internal.ConfigFiles.Listener;
 
 /**
  * Finds listen addresses that cannot be bound. The probe binds a socket without listening on it, so it does not block

@@ -26,7 +26,7 @@ import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.OwnSettings;
+import org.pinion.spi.config.internal.OwnSettings;
 
 /** Refuses an assignment that an administrator may not make on one peer through the API, and names the command that works instead. */
 final class AdministratorLimits {

@@ -30,8 +30,8 @@ import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.ValueType;
-import org.pinion.spi.config.SecretErasure;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.config.internal.SecretErasure;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.slf4j.LoggerFactory;
 
 /** Erases the files of a removed peer, and finds the secrets that its configuration takes from elsewhere. Any thread. */

@@ -41,7 +41,7 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.cluster.Components;
+import org.pinion.spi.cluster.internal.Components;
 
 /** Observes components through the service registry and the component runtime. Any thread. */
 public final class FrameworkComponentWatch implements ComponentWatch {

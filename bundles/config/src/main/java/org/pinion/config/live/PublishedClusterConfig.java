@@ -13,11 +13,11 @@
  */
 package org.pinion.config.live;
 
-import org.pinion.spi.config.BackupSettings;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.config.FollowerShare;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.config.internal.BackupSettings;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
+import org.pinion.spi.config.internal.FollowerShare;
+import org.pinion.spi.config.internal.JoinSettings;
 import org.pinion.spi.privacy.Privacy;
 
 /** The cluster section as the other components get it. */

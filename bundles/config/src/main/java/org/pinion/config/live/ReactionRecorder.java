@@ -41,7 +41,7 @@ import org.osgi.service.log.LogReaderService;
 import org.pinion.common.Waits;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.http.HttpListening;
+import org.pinion.spi.http.internal.HttpListening;
 
 /**
  * Records how components react to one change of their configurations. It listens only while it is open.

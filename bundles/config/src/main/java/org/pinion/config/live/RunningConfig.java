@@ -59,11 +59,11 @@ import org.pinion.config.view.EffectiveSettings;
 import org.pinion.config.view.RedactedConfig;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ConfigFiles;
-import org.pinion.spi.config.ConfigReset;
-import org.pinion.spi.config.LiveConfig;
-import org.pinion.spi.config.PolicyEntry;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ConfigFiles;
+import org.pinion.spi.config.internal.ConfigReset;
+import org.pinion.spi.config.internal.LiveConfig;
+import org.pinion.spi.config.internal.PolicyEntry;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
 

@@ -37,7 +37,7 @@ import org.pinion.config.schema.SettingValues;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ConsensusSettings;
+import org.pinion.spi.config.internal.ConsensusSettings;
 
 /**
  * Replaces the consensus section of the running configuration. The section of an engine that was swapped out is kept as

@@ -32,7 +32,7 @@ import org.pinion.config.schema.SettingKey.Applies;
 import org.pinion.config.view.EffectiveSettings;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.OwnSettings;
+import org.pinion.spi.config.internal.OwnSettings;
 
 /** Applies and saves an administrator's changes of this peer's settings, within the {@link AdministratorLimits}. Any thread. */
 final class RunningOwnSettings implements OwnSettings {

@@ -32,11 +32,11 @@ import org.pinion.config.view.ClusterWideSettings;
 import org.pinion.config.view.EffectiveSettings;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ClusterPolicy;
-import org.pinion.spi.config.ConfigFiles;
-import org.pinion.spi.config.OwnSettings;
-import org.pinion.spi.config.PolicyEntry;
-import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.config.internal.ClusterPolicy;
+import org.pinion.spi.config.internal.ConfigFiles;
+import org.pinion.spi.config.internal.OwnSettings;
+import org.pinion.spi.config.internal.PolicyEntry;
+import org.pinion.spi.config.internal.PolicySettings;
 
 /** Applies the cluster policy through the running configuration, so that it is validated and rolled back like any change. Any thread. */
 public final class RunningPolicy implements PolicySettings {

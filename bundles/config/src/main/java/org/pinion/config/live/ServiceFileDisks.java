@@ -21,7 +21,7 @@ import org.pinion.config.load.ConfigRevision;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.DiskConfig;
+import org.pinion.spi.config.internal.DiskConfig;
 
 /** Keeps the disks in the datastore's section of service.json. Any thread. */
 public final class ServiceFileDisks implements DiskConfig {

@@ -27,8 +27,8 @@ import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ClusterSecretStore;
-import org.pinion.spi.config.ClusterSecrets;
+import org.pinion.spi.config.internal.ClusterSecretStore;
+import org.pinion.spi.config.internal.ClusterSecrets;
 
 /** Keeps the cluster secrets in the section {@code cluster} of service.json, or else in a {@link org.pinion.config.load.RotatedSecretsFile}. Any thread. */
 public final class ServiceFileSecrets implements ClusterSecretStore {

@@ -16,14 +16,14 @@ package org.pinion.config.load;
 import java.util.List;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.BackupSettings;
-import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.config.ClusterSettings.Connections;
-import org.pinion.spi.config.ClusterSettings.PinOnly;
-import org.pinion.spi.config.ClusterSettings.Pubsub;
-import org.pinion.spi.config.ClusterSettings.Resources;
-import org.pinion.spi.config.FollowerShare;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.config.internal.BackupSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings.Connections;
+import org.pinion.spi.config.internal.ClusterSettings.PinOnly;
+import org.pinion.spi.config.internal.ClusterSettings.Pubsub;
+import org.pinion.spi.config.internal.ClusterSettings.Resources;
+import org.pinion.spi.config.internal.FollowerShare;
+import org.pinion.spi.config.internal.JoinSettings;
 
 /** Makes the record of the checked {@code cluster} section. */
 public final class ClusterSettingsReader {

@@ -35,8 +35,8 @@ import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.ConfigFiles.Listener;
-import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.config.internal.ConfigFiles.Listener;
+import org.pinion.spi.config.internal.ConfigFiles.Store;
 
 /** Selects the components that run, and their values. Of a type that is not in {@link Schema#MANY}, exactly one runs. */
 public final class ComponentSelection {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.EnvironmentReader;
 import org.pinion.config.schema.SettingValues;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ConfigFiles.Store;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
 

@@ -22,7 +22,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.config.file.PeerPaths;
-import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.config.internal.ConfigFiles.Store;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
 

@@ -26,7 +26,7 @@ import org.pinion.config.schema.ActiveSection;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.TextFile;
+import org.pinion.spi.config.internal.TextFile;
 import org.pinion.spi.names.PathDownloader;
 
 /** Downloads a follower's template: from a URL, or from an IPFS path with a temporary embedded node. */

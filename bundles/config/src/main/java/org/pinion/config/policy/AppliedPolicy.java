@@ -30,7 +30,7 @@ import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SectionReader;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
-import org.pinion.spi.config.PolicyEntry;
+import org.pinion.spi.config.internal.PolicyEntry;
 
 /**
  * Puts a {@link PolicyLayer} over a peer's own values, and remembers the outcome. An invalid entry is left out and never becomes a

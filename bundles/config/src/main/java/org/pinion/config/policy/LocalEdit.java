@@ -23,7 +23,7 @@ import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.PolicyEntry;
+import org.pinion.spi.config.internal.PolicyEntry;
 
 /** A local change of one section, divided into what belongs to service.json and what overrides the policy. */
 public record LocalEdit(ConfigDocument document, PolicyLayer layer) {

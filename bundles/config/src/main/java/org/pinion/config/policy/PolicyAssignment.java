@@ -26,7 +26,7 @@ import org.pinion.config.schema.AssignedValues;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
-import org.pinion.spi.config.PolicyEntry;
+import org.pinion.spi.config.internal.PolicyEntry;
 
 /**
  * Computes the entries that one {@code config set} or {@code config unset} writes. Keys that depend on each other share an entry, so

@@ -26,7 +26,7 @@ import org.pinion.config.file.JsonTree;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.schema.EnvironmentReader;
-import org.pinion.spi.config.PolicyEntry;
+import org.pinion.spi.config.internal.PolicyEntry;
 
 /** The copy of the policy that is in force from a start until the records are open. Like service.json, it may hold secrets. */
 public final class PolicyCache {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.config.file.JsonTree;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
-import org.pinion.spi.config.PolicyEntry;
+import org.pinion.spi.config.internal.PolicyEntry;
 
 /**
  * The cluster policy as this peer has it. It is kept apart from the document, so that it never gets into service.json. Immutable.

@@ -31,8 +31,8 @@ import org.pinion.config.file.JsonTree;
 import org.pinion.config.schema.SettingKey.Rule;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.ByteSize;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.config.internal.ByteSize;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 
 /** Turns the constraints on a single value into a {@link Rule}, and derives its wording for messages and tables. */
 final class RuleParser {

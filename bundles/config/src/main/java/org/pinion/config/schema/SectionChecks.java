@@ -25,7 +25,7 @@ import org.pinion.config.schema.Section.Violations;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.config.GoDuration;
-import org.pinion.spi.datastore.DiskSetting;
+import org.pinion.spi.datastore.internal.DiskSetting;
 
 /**
  * The checks that a schema can name for rules across keys, or for rules that need more than the value. They are named rather

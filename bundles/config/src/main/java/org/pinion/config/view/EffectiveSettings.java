@@ -30,9 +30,9 @@ import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.config.schema.ValueType;
-import org.pinion.spi.config.ClusterPolicy;
-import org.pinion.spi.config.ConfigFiles.Setting;
-import org.pinion.spi.config.OwnSettings;
+import org.pinion.spi.config.internal.ClusterPolicy;
+import org.pinion.spi.config.internal.ConfigFiles.Setting;
+import org.pinion.spi.config.internal.OwnSettings;
 
 /** Lists the effective value of every setting with its source: the default, a file, the policy or an environment variable. */
 public final class EffectiveSettings {

@@ -40,8 +40,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PeerInfo;
-import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.cluster.internal.Peers;
 import org.pinion.spi.config.FollowerTemplate;
 
 /**
@@ -90,7 +90,7 @@ public final class FollowerTemplateBuilder {
         this.schema = loaded.schema();
     }
 
-    /** As {@link org.pinion.spi.config.FollowerTemplates#create}. */
+    /** As {@link org.pinion.spi.config.internal.FollowerTemplates#create}. */
     public CompletionStage<FollowerTemplate> create(Peers peers) {
         return peers.id().thenCompose(self -> {
             List<PeerId> trusted = trustedPeers(self.id());

@@ -23,8 +23,8 @@ import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.config.schema.ValueType;
-import org.pinion.spi.config.SettingDescription;
-import org.pinion.spi.config.SettingsCatalog;
+import org.pinion.spi.config.internal.SettingDescription;
+import org.pinion.spi.config.internal.SettingsCatalog;
 
 /** Describes the schema to the shell, the console and the tables of the manual. */
 public final class SchemaCatalog implements SettingsCatalog {

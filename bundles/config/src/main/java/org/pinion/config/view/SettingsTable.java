@@ -16,7 +16,7 @@ package org.pinion.config.view;
 import java.util.Objects;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
-import org.pinion.spi.config.SettingDescription;
+import org.pinion.spi.config.internal.SettingDescription;
 
 /** Renders a section as Markdown, for Pinion's manual and, through the test kit, for the manuals of third-party bundles. */
 public final class SettingsTable {

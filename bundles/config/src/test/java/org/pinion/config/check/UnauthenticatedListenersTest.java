@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.config.PeerDir;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.config.ConfigFiles.Reading;
+import org.pinion.spi.config.internal.ConfigFiles.Reading;
 
 class UnauthenticatedListenersTest {
     private static final String USERS = "{\"u\":\"p\"}";

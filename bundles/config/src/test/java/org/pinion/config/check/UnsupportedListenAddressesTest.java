@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.config.PeerDir;
 import org.pinion.config.load.DaemonFlags;
-import org.pinion.spi.config.ConfigFiles.Reading;
+import org.pinion.spi.config.internal.ConfigFiles.Reading;
 
 class UnsupportedListenAddressesTest {
     private static final String TCP = "/ip4/127.0.0.1/tcp/4001";

@@ -39,8 +39,8 @@ import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.config.schema.SchemaBuilder;
 import org.pinion.config.schema.SchemaSource;
-import org.pinion.spi.config.ConfigFiles.Reading;
-import org.pinion.spi.config.ConfigFiles.Setting;
+import org.pinion.spi.config.internal.ConfigFiles.Reading;
+import org.pinion.spi.config.internal.ConfigFiles.Setting;
 
 /** The offline commands validate the sections of jars in {@code deploy/} like those of the distribution. */
 class JarSchemasTest {

@@ -31,7 +31,7 @@ import org.pinion.config.file.ServiceFile;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
 
 class EmbeddedSwitchTest {
     private static final PrivateKey KEY = PrivateKey.generate(KeyType.ED25519);

@@ -41,9 +41,9 @@ import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.ActiveSection;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
-import org.pinion.spi.config.ConfigFiles.InitResult;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.ConfigFiles.InitResult;
 
 class PeerInitializerTest {
     private static final String SECRET = "00".repeat(32);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.ConfigFiles.Listener;
+import org.pinion.spi.config.internal.ConfigFiles.Listener;
 
 class BindCheckTest {
     @TempDir

@@ -52,10 +52,10 @@ import org.pinion.config.schema.SchemaSource;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSecrets;
-import org.pinion.spi.config.ClusterSettings;
-import org.pinion.spi.config.ConsensusSettings;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSecrets;
+import org.pinion.spi.config.internal.ClusterSettings;
+import org.pinion.spi.config.internal.ConsensusSettings;
 
 class RunningConfigTest {
     private static final String TAGS = "org.pinion.informer.tags";

@@ -28,8 +28,8 @@ import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.file.ServiceFile;
 import org.pinion.config.follower.FollowerConfig;
 import org.pinion.config.init.PeerInitializer;
-import org.pinion.spi.config.ConfigFiles.InitOptions;
-import org.pinion.spi.config.ConfigFiles.Reading;
+import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
+import org.pinion.spi.config.internal.ConfigFiles.Reading;
 
 class FeatureSelectionTest {
     private static final Map<String, String> DAEMON = Map.of(DaemonFlags.DAEMON, "true");

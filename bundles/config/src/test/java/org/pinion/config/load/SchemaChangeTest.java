@@ -29,7 +29,7 @@ import org.pinion.config.schema.SchemaSource;
 import org.pinion.config.view.ClusterWideSettings;
 import org.pinion.config.view.RedactedConfig;
 import org.pinion.config.view.SchemaCatalog;
-import org.pinion.spi.config.SettingDescription;
+import org.pinion.spi.config.internal.SettingDescription;
 
 /** What becomes of a running configuration when a bundle brings a schema, or another version of it. */
 class SchemaChangeTest {

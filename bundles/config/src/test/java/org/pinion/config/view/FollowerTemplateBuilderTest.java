@@ -39,8 +39,8 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PeerInfo;
-import org.pinion.spi.cluster.Peers;
 import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.cluster.internal.Peers;
 import org.pinion.spi.config.FollowerTemplate;
 
 /** The template for followers, from a peer's configuration and what it knows of the other peers. */

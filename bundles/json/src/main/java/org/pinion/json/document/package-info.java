@@ -13,7 +13,7 @@
  */
 /** Derives the JSON and the schema of a document from its Java record. */
 @Export
-@Version("1.1.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.json.document;
 

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The responses of the routes that bundles contribute, with one package for each feature. A record gives the JSON, the OpenAPI schema and the Java client's type. Later releases add components, so only Pinion constructs them. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.json.model;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

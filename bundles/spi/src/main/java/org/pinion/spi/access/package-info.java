@@ -13,7 +13,7 @@
  */
 /** Who calls an API, what the caller may do, and the audit log. */
 @Export
-@Version("1.8.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.access;
 

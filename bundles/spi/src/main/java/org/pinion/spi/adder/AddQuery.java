@@ -21,7 +21,7 @@ import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /** Reads how to add from a query. Pure; every failure is {@code BAD_REQUEST}. */
 public final class AddQuery {

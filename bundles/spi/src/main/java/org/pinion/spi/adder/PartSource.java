@@ -26,8 +26,8 @@ import org.pinion.ipld.dag.unixfs.FileAttributes;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.http.HeaderValue;
-import org.pinion.spi.http.MultipartReader;
+import org.pinion.spi.http.internal.HeaderValue;
+import org.pinion.spi.http.internal.MultipartReader;
 
 /** Files and folders of a multipart body, as the reference's clients send them. One thread. */
 public final class PartSource implements AddSource {

@@ -15,7 +15,7 @@ package org.pinion.spi.adder;
 
 import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
-import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.internal.PinMerger;
 
 /** An optional ability of an {@link Adder}: it reports the options that adding content again has replaced. */
 @ProviderType

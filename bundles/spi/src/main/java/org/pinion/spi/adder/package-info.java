@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Turns files into DAGs on the allocated peers. */
-@Export
-@Version("1.4.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.adder;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,7 +13,7 @@
  */
 /** Ranks peers for a pin. */
 @Export
-@Version("1.1.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.allocator;
 

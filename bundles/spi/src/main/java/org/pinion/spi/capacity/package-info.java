@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The sizes of pins, the space of peers, and content that gives way when space is needed. */
-@Export
-@Version("1.4.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.capacity;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

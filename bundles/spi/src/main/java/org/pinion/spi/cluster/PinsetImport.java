@@ -30,7 +30,7 @@ public interface PinsetImport {
      * <p>The cursor fails with {@code BAD_REQUEST} if the text holds a line that is no pin, or no pins at all: then nothing
      * was changed. A later failure says how much was; the same import goes on from there.
      *
-     * @param pins what {@link org.pinion.spi.state.PinText} reads; left open
+     * @param pins what {@link org.pinion.spi.state.internal.PinText} reads; left open
      */
     Cursor<Progress> start(InputStream pins, Wishes wishes);
 

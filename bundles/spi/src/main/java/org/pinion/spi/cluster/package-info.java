@@ -13,7 +13,7 @@
  */
 /** The cluster service: what APIs and the shell call. */
 @Export
-@Version("1.12.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.cluster;
 

@@ -13,7 +13,7 @@
  */
 /** Settings of this peer that are not component properties. */
 @Export
-@Version("1.19.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.config;
 

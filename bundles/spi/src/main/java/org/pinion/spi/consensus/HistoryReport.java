@@ -17,7 +17,7 @@ import java.util.List;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
- * What {@link History#compact} does, or would do.
+ * What {@link org.pinion.spi.consensus.internal.History#compact} does, or would do.
  *
  * @param changes groups of changes that go
  * @param marks marks of removed pins that go

@@ -31,6 +31,6 @@ public interface PinsetListener {
     /** A pin was removed; {@code pin} is how it was. */
     void unpinned(Pin pin);
 
-    /** A merge has left a pin with concurrent versions; see {@link PinVersions#all}. The stored version need not have changed. */
+    /** A merge has left a pin with concurrent versions; see {@link org.pinion.spi.consensus.internal.PinVersions#all}. The stored version need not have changed. */
     default void conflicted(Cid cid) {}
 }

@@ -24,7 +24,7 @@ public interface TrustPolicy {
     /** Whether that peer may change the pin set and call trusted methods; this peer itself always may. */
     boolean isTrusted(PeerId peer);
 
-    /** Trusts a peer until the process ends, unless a {@link TrustRecord} distrusts it. */
+    /** Trusts a peer until the process ends, unless a {@code TrustRecord} distrusts it. */
     void trust(PeerId peer);
 
     /** Takes back {@link #trust}; what was merged stays. */

@@ -13,7 +13,7 @@
  */
 /** Agreement on the pin set between peers. */
 @Export
-@Version("1.13.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.consensus;
 

@@ -13,7 +13,7 @@
  */
 /** Adding and reading files as a caller, for APIs that store content. */
 @Export
-@Version("1.1.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.content;
 

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.PluginApi;
+import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 
 /**

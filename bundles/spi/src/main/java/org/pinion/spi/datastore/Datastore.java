@@ -43,7 +43,7 @@ public interface Datastore {
 
     /**
      * The rows of a range in order, as they were when the call was made, whatever is written meanwhile. Unlike other
-     * cursors this one can be used after a {@link CorruptDataException}: it continues behind the corrupt rows, and
+     * cursors this one can be used after a {@code CorruptDataException}: it continues behind the corrupt rows, and
      * may show newer rows from there on.
      *
      * @param from first key, included; empty = from the start

@@ -15,6 +15,7 @@ package org.pinion.spi.datastore;
 
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.PluginApi;
+import org.pinion.spi.datastore.internal.KeySearch;
 
 /**
  * One row of the datastore, whose key is its name. A {@link WriteBatch} changes it. Reads block and fail as those of the {@link Datastore} do.

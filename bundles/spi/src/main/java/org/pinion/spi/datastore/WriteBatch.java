@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.PluginApi;
+import org.pinion.spi.datastore.internal.KeySearch;
 
 /** Changes that are applied together, in the order they were added. Not for several threads. */
 @PluginApi

@@ -13,7 +13,7 @@
  */
 /** Ordered key-value store on disk. */
 @Export
-@Version("1.14.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.datastore;
 

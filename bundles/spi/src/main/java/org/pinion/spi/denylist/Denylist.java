@@ -16,7 +16,7 @@ package org.pinion.spi.denylist;
 import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /**
  * The rules of this peer's denylists. A change applies to the next call. Any thread; a call may wait for up to a second while

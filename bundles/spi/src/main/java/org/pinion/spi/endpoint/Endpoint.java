@@ -391,7 +391,7 @@ public final class Endpoint {
 
         /**
          * Completes the endpoint with a handler that checks its parameters and writes the response itself. It may be a
-         * {@link org.pinion.spi.http.NonBlockingHandler}.
+         * {@link org.pinion.spi.http.internal.NonBlockingHandler}.
          *
          * @throws IllegalArgumentException if the declaration contradicts itself
          */

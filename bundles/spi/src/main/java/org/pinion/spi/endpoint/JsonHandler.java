@@ -24,7 +24,7 @@ import org.pinion.spi.PluginApi;
 public interface JsonHandler {
     /**
      * Computes the response. To fail, throw a {@link org.pinion.spi.ClusterException}, whose code decides the status, or an
-     * {@link HttpStatusException}. An {@link IllegalArgumentException} is status 400 and any other exception 500.
+     * {@code HttpStatusException}. An {@link IllegalArgumentException} is status 400 and any other exception 500.
      *
      * @return null for status 204; a map or record for an object; an iterable for an array; a string, number, boolean, enum,
      *     instant, CID, peer ID, multiaddress, pin or alert; or a completion stage of these. For {@link Payload#lines}, an iterable

@@ -16,7 +16,7 @@
  * {@link org.pinion.spi.endpoint.EndpointProvider}; the route, its OpenAPI description and its command are derived from that.
  */
 @Export
-@Version("1.7.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.endpoint;
 

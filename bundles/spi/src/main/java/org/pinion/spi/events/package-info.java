@@ -13,7 +13,7 @@
  */
 /** The peer's log of recent events, which any bundle can publish to and read. */
 @Export
-@Version("1.0.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.events;
 

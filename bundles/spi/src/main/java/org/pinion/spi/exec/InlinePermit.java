@@ -16,6 +16,7 @@ package org.pinion.spi.exec;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.exec.internal.InlineCapable;
 
 /**
  * A caller's permission to run asynchronous work inline, on the caller's thread, which saves two context switches. A caller gives it

@@ -13,7 +13,7 @@
  */
 /** Threads, timers and time: the only source of them for components. */
 @Export
-@Version("1.10.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.exec;
 

@@ -13,7 +13,7 @@
  */
 /** Pulled, closeable streams of values. */
 @Export
-@Version("1.1.1")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.flow;
 

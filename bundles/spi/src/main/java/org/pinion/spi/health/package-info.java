@@ -13,7 +13,7 @@
  */
 /** What is wrong with this peer, from those who know. */
 @Export
-@Version("1.3.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.health;
 

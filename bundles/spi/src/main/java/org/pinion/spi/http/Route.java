@@ -52,7 +52,7 @@ public record Route(String name, String method, String path, Access access, Hand
          * Runs on one of the server's worker threads and may block on body, disk and {@code Exchange.write}. The
          * exchange ends when the returned stage completes; a failure before the first byte becomes
          * {@link HttpApi#fail}, one after it a broken stream with the {@code X-Stream-Error} trailer. The server also reports
-         * that trailer in a {@link StreamEnd} record, or aborts the connection, for clients that trailers do not reach.
+         * that trailer in a {@code StreamEnd} record, or aborts the connection, for clients that trailers do not reach.
          */
         CompletionStage<Void> handle(Exchange exchange) throws Exception;
     }

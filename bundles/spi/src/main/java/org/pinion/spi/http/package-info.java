@@ -13,7 +13,7 @@
  */
 /** HTTP APIs as data: routes, requests and answers without a server's classes. */
 @Export
-@Version("1.15.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.http;
 

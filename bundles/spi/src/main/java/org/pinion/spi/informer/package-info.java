@@ -13,7 +13,7 @@
  */
 /** Sources of metrics. */
 @Export
-@Version("1.2.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.informer;
 

@@ -13,7 +13,7 @@
  */
 /** What the cluster needs of an IPFS node. */
 @Export
-@Version("1.7.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.ipfsconnector;
 

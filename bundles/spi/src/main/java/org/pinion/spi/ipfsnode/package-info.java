@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** What an IPFS node inside this process offers beyond the connector. */
-@Export
-@Version("1.6.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.ipfsnode;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,7 +13,7 @@
  */
 /** Spreads metrics between peers and notices when they stop. */
 @Export
-@Version("1.3.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.monitor;
 

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** IPNS names and DNSLink: resolving them, exchanging their records, and the names that the cluster publishes. */
-@Export
-@Version("1.6.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.names;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** What this peer tells of its own work, for metrics and the like; without anybody who listens it costs nothing. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.observations;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

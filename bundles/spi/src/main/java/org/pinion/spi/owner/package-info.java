@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Who wants a pin, and on which terms. The cluster derives every pin from its owners. */
-@Export
-@Version("1.4.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.owner;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PluginApi;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 
 /**
  * A component that may be away for a while: not there yet, being replaced, or not installed. Ask for it again for every

@@ -13,7 +13,7 @@
  */
 /** Components that may be away for a while, and the one way to wait for them. */
 @Export
-@Version("1.1.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.part;
 

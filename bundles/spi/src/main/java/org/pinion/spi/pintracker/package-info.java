@@ -13,7 +13,7 @@
  */
 /** Drives pins and unpins on this peer's IPFS node and knows their status. */
 @Export
-@Version("1.8.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.pintracker;
 

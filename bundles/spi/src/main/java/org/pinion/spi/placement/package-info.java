@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Where the copies of a pin may be, and how they are moved there. */
-@Export
-@Version("1.4.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.placement;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Who may get content, and the marks that record this wherever content rests. */
-@Export
-@Version("1.2.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.privacy;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Requests from a bundle to the same bundle on other peers. */
-@Export
-@Version("1.3.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.query;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Small replicated records in named tables, beside the pin set. */
-@Export
-@Version("1.6.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.records;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Pushes the blocks of an add from one embedded IPFS node to others. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.replication;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Calls to the components of other peers. */
-@Export
-@Version("1.5.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.rpc;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

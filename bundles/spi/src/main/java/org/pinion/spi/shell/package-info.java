@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** What a program and a peer's shell say to each other. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.shell;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -27,7 +27,7 @@ import org.pinion.spi.PluginApi;
 @ProviderType
 public interface BackgroundStarts {
     /**
-     * Creates a service on another thread and then registers it with the component's properties. Until then a {@link PendingStart}
+     * Creates a service on another thread and then registers it with the component's properties. Until then a {@code PendingStart}
      * is registered, and a peer that is starting does not become ready. The call waits up to 2 s, so that a service that starts
      * quickly exists when its bundle has started.
      *

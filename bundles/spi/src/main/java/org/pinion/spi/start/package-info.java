@@ -13,7 +13,7 @@
  */
 /** Components that take long to start, and the progress of a peer's start. */
 @Export
-@Version("1.2.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.start;
 

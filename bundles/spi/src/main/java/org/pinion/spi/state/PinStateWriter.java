@@ -32,7 +32,7 @@ public interface PinStateWriter {
     /**
      * As {@link #put(WriteBatch, Pin)}, for a caller that has the pin's form already: it is stored as it is.
      *
-     * @param encoded what {@link PinCodec} reads as that pin; not to be changed afterwards
+     * @param encoded what {@code PinCodec} reads as that pin; not to be changed afterwards
      */
     default void put(WriteBatch batch, Pin pin, byte[] encoded) {
         put(batch, pin);

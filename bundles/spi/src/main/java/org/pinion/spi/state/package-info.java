@@ -13,7 +13,7 @@
  */
 /** The shared pin set as it is stored on this peer. */
 @Export
-@Version("1.11.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.state;
 

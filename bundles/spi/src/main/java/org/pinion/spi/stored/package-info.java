@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** When a pin counts as stored, and waiting for that. */
-@Export
-@Version("1.2.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.stored;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

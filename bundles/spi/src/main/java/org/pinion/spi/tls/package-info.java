@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Trust in the servers that a peer or a client calls. */
-@Export
-@Version("1.3.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.spi.tls;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

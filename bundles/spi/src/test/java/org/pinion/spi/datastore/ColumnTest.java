@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.pinion.spi.datastore.internal.KeySearch;
 
 class ColumnTest {
     private static final Column<String, Long> VISITS =

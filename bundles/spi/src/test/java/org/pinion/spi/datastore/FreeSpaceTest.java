@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.FreeSpace.Room;
+import org.pinion.spi.datastore.internal.FullDisk;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.rpc.RpcException;
 

@@ -16,7 +16,7 @@ package org.pinion.spi.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.pinion.spi.http.HeaderValue.Percent;
+import org.pinion.spi.http.internal.HeaderValue.Percent;
 
 class PercentTest {
     @Test

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The ledger of claims, and what a feature supplies to keep content for users through it. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.toolkit.claim;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

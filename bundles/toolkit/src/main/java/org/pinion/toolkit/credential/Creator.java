@@ -29,7 +29,7 @@ import org.pinion.json.document.DocumentField;
  * The credential that has created another one, which ends with it. It is a document, so a row can have it as a field. Immutable.
  *
  * @param name names it for a person, such as {@code token ci of alice}
- * @param revocations the keys in {@link org.pinion.spi.access.Users#REVOCATIONS_TABLE} of which any one ends it. They include those of its own creators
+ * @param revocations the keys in {@link org.pinion.spi.access.internal.Users#REVOCATIONS_TABLE} of which any one ends it. They include those of its own creators
  * @param expires null for never
  * @see Creators
  */

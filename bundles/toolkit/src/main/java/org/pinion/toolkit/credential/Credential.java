@@ -16,7 +16,7 @@ package org.pinion.toolkit.credential;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 
 /**
  * What {@link Credentials} has to know about a row. None of it may change once the row has been issued.

@@ -13,8 +13,8 @@
  */
 package org.pinion.toolkit.credential;
 
-import org.pinion.spi.access.CredentialTerms;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.CredentialTerms;
+import org.pinion.spi.access.internal.Users;
 
 /**
  * The user with whom a credential ends. It is a document, so a row can have it as a field.

@@ -15,7 +15,7 @@ package org.pinion.toolkit.credential;
 
 import java.util.List;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.access.CredentialTerms;
+import org.pinion.spi.access.internal.CredentialTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.CredentialWrites;

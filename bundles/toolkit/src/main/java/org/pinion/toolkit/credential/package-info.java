@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Issues, checks, revokes and prunes credentials of any kind in the cluster records. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.toolkit.credential;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Pin;
-import org.pinion.spi.access.ByteQuotas;
+import org.pinion.spi.access.internal.ByteQuotas;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.denylist.Denylist;
 

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Guards: what may refuse a pin or a read, and how enforcement points ask them. */
-@Export
-@Version("1.3.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.toolkit.guard;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -30,15 +30,15 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.FreeSpace;
-import org.pinion.spi.datastore.StoreFolder;
+import org.pinion.spi.datastore.internal.DurableFiles;
+import org.pinion.spi.datastore.internal.StoreFolder;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.records.RecordText;
 import org.pinion.spi.records.SavedRecord;
-import org.pinion.spi.state.PinFile;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinFile;
+import org.pinion.spi.state.internal.PinText;
 
 /**
  * Numbered backups in a folder. The cluster records of each are in a second file, which only

@@ -18,8 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.JoinSettings;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.config.internal.JoinSettings;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * The file by which {@code init} or an operator allows a peer to found a cluster. Any thread; blocks on the disk.

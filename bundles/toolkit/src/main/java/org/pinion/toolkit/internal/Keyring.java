@@ -21,7 +21,7 @@ import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
- * The sealing secrets behind {@link org.pinion.spi.access.Sealer}, for the features that need to know which peers have them. It is
+ * The sealing secrets behind {@link org.pinion.spi.access.internal.Sealer}, for the features that need to know which peers have them. It is
  * registered and blocks as that service does. A secret's ID reveals nothing about the secret.
  */
 @ProviderType

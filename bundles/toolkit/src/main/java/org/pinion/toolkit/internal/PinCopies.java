@@ -23,12 +23,12 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.PinStatuses;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.cluster.internal.PinStatuses;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.CopyState;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 import org.pinion.spi.stored.StorageStatus;
 
 /**

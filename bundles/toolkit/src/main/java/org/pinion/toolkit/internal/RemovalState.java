@@ -14,7 +14,7 @@
 package org.pinion.toolkit.internal;
 
 import org.osgi.annotation.versioning.ProviderType;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 
 /**
  * How far the CRDT consensus has carried out the removals of peers. Any thread.

@@ -23,7 +23,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * The pins that have left a CRDT pin set while they listed other owners than the operator. A peer of IPFS Cluster ends no owner when it

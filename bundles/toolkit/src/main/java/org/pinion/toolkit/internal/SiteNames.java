@@ -16,7 +16,7 @@ package org.pinion.toolkit.internal;
 import java.util.regex.Pattern;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 
 /**
  * The form of published names, and who may change them. The cluster's names are DNS labels, such as {@code blog}, and a user's names

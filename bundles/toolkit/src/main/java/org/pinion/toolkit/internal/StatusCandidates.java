@@ -22,7 +22,7 @@ import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.flow.Cursor;
 
 /**

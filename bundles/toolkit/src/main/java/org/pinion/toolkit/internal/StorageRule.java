@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageStatus.MissingCopy;

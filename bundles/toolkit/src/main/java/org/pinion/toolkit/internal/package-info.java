@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Connects Pinion's own bundles. It is not a contract, and may change in any release. */
-@Export
-@Version("0.10.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.toolkit.internal;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -34,6 +34,7 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.JobAssignment;
 import org.pinion.toolkit.internal.ManagedJob;
+import org.pinion.toolkit.job.internal.RetryLaterException;
 
 /** Runs the steps of one job. Any thread; the fields that are neither final nor volatile belong to the lane. */
 final class JobRunner implements Job, JobRun, ManagedJob {

@@ -13,7 +13,7 @@
  */
 /** Background jobs: a feature supplies one step and a scope, and the runner does the rest. */
 @Export
-@Version("1.5.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.toolkit.job;
 

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Typed requests to one peer or to many. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.toolkit.query;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Durability;

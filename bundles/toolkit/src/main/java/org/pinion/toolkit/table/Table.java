@@ -105,8 +105,8 @@ public final class Table<R> {
     }
 
     /**
-     * This table, whose rows may have values from a {@link org.pinion.spi.access.Sealer}. Once it has a row, the recovery secret is rotated
-     * only at a peer that has a {@link org.pinion.spi.access.SealedValues} for it.
+     * This table, whose rows may have values from a {@link org.pinion.spi.access.internal.Sealer}. Once it has a row, the recovery secret is rotated
+     * only at a peer that has a {@link org.pinion.spi.access.internal.SealedValues} for it.
      */
     public Table<R> holdingSealedValues() {
         return declare(known -> known.withTrait(TableRules.SEALED));

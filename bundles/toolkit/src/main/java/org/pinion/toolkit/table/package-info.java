@@ -13,7 +13,7 @@
  */
 /** Typed tables in the cluster records. */
 @Export
-@Version("1.7.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.toolkit.table;
 

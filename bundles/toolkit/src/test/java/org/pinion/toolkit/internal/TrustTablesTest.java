@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.itests.testkit.fakes.TestServices;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.part.Parts;
 
 class TrustTablesTest {

@@ -31,6 +31,9 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.ManagedJob;
 import org.pinion.toolkit.internal.ScanBudget;
+import org.pinion.toolkit.job.internal.KeyQueue;
+import org.pinion.toolkit.job.internal.RetryLaterException;
+import org.pinion.toolkit.job.internal.Scan;
 
 class JobTest {
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.TestPeer;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 
 /** The Kubo RPC API and the gateway inside a running peer. The tests of their bundle cover commands and formats. */
 @UsesSinglePeer

@@ -34,6 +34,7 @@ final class RouteDeclarations {
             import java.util.*;
             import org.pinion.spi.endpoint.*;
             import org.pinion.spi.http.*;
+            import org.pinion.spi.http.internal.*;
             public final class Probe implements EndpointProvider {
                 private volatile List<HttpApi> apis;
                 private volatile List<HttpListening> listening;
@@ -75,7 +76,7 @@ final class RouteDeclarations {
               <implementation class="probe.Probe"/>
               <service><provide interface="org.pinion.spi.endpoint.EndpointProvider"/></service>
               <reference name="apis" field="apis" interface="org.pinion.spi.http.HttpApi" cardinality="0..n" policy="dynamic"/>
-              <reference name="listening" field="listening" interface="org.pinion.spi.http.HttpListening" cardinality="0..n"
+              <reference name="listening" field="listening" interface="org.pinion.spi.http.internal.HttpListening" cardinality="0..n"
                   policy="dynamic"/>
             </scr:component>
             """;
@@ -97,7 +98,7 @@ final class RouteDeclarations {
     /** Writes the bundle, which then answers {@code POST /probe} with {@code {"commands": [...]}}. */
     static void deploy(Path work, Path jar) throws IOException {
         String imports =
-                "org.pinion.spi.endpoint,org.pinion.spi.http,org.pinion.spi.access,org.pinion.ipld.multiformats";
+                "org.pinion.spi.endpoint,org.pinion.spi.http,org.pinion.spi.http.internal,org.pinion.spi.access,org.pinion.ipld.multiformats";
         new ComponentBundle("probe", "Probe", SOURCE, imports, COMPONENT).write(work, jar);
     }
 

@@ -165,12 +165,10 @@ class CommandConventionTest {
     }
 
     @Test
-    void everyReleasedSpellingLeadsToOneCommand() {
+    void everySpellingLeadsToOneCommand() {
         assertThat(COMMANDS.stream()
                         .flatMap(command -> Stream.concat(Stream.of(command.path()), command.aliases().stream())))
-                .doesNotHaveDuplicates()
-                .containsAll(Bundles.lines(
-                        Bundles.ROOT.resolve("itests/architecture/src/test/resources/released-commands.txt")));
+                .doesNotHaveDuplicates();
     }
 
     @Test

@@ -53,7 +53,7 @@ class ComponentsTest {
 
     private static final Set<String> ONLY_TOLD = Set.of(
             "org.pinion.api.server.clusterhost org.pinion.spi.consensus.Consensus",
-            "org.pinion.cli.shell.ClusterCommands org.pinion.spi.endpoint.EndpointRegistry",
+            "org.pinion.cli.shell.ClusterCommands org.pinion.spi.endpoint.internal.EndpointRegistry",
             "org.pinion.supervision.Supervisor org.pinion.spi.cluster.Health",
             "org.pinion.supervision.SystemdNotice org.pinion.spi.cluster.Health");
 

@@ -16,16 +16,14 @@ package org.pinion.itests.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.itests.architecture.CommandConventionTest.COMMANDS;
 
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.pinion.client.catalogue.Command;
 import org.pinion.client.command.Option;
 
-/** An option has one name in all shipped commands, which is that of the glossary, and its released spellings keep working. */
+/** An option has one name in all shipped commands, which is that of the glossary. */
 class OptionNamesTest {
     /** By the name of an option, the names that would mean the same. */
     private static final Map<String, String> SYNONYMS = Map.ofEntries(
@@ -54,7 +52,7 @@ class OptionNamesTest {
     void noOptionIsNamedByASynonym() {
         SYNONYMS.forEach((name, synonyms) -> assertThat(
                         optionsWhere(option -> option.name().matches(synonyms)))
-                .as("call it --" + name + "; Option.formerly and CommonOptions keep a released name")
+                .as("call it --" + name)
                 .isEmpty());
         assertThat(optionsWhere(option ->
                         option.name().equals("file") && option.description().matches("(?i)write.*")))
@@ -100,25 +98,6 @@ class OptionNamesTest {
                     .flatMap(option -> option.dashedHidden().stream())
                     .forEach(hidden ->
                             assertThat(help).doesNotContainPattern(" " + Pattern.quote(hidden) + "(?![\\w-])"));
-        });
-    }
-
-    /** A line of the file has a command and its options, each with its spellings. */
-    @Test
-    void theReleasedSpellingsOfAnOptionStillNameOneOption() {
-        List<String> lines =
-                Bundles.lines(Bundles.ROOT.resolve("itests/architecture/src/test/resources/released-options.txt"));
-        assertThat(lines).isNotEmpty().allSatisfy(line -> {
-            String[] sides = line.split(": ", 2);
-            Command<?> command = COMMANDS.stream()
-                    .filter(one -> one.spellings().contains(sides[0]))
-                    .findFirst()
-                    .orElseThrow();
-            for (String spellings : sides[1].split(" ", -1)) {
-                assertThat(command.options())
-                        .as(sides[0] + " --" + spellings)
-                        .anyMatch(option -> option.names().containsAll(List.of(spellings.split(",", -1))));
-            }
         });
     }
 }

@@ -55,7 +55,7 @@ class OwnersTest {
                 .doNotHaveFullyQualifiedName("org.pinion.consensus.common.EngineGate")
                 // The contract's default overload calls its other one.
                 .and()
-                .doNotHaveFullyQualifiedName("org.pinion.spi.consensus.ConditionalConsensus")
+                .doNotHaveFullyQualifiedName("org.pinion.spi.consensus.internal.ConditionalConsensus")
                 .should()
                 .accessTargetWhere(
                         describe(

@@ -16,8 +16,11 @@ package org.pinion.itests.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -130,6 +133,23 @@ class PluginApiTest {
     @Test
     void onlyTheBundlesThatTheJavadocReadsHaveMarks() {
         assertThat(api).allMatch(name -> name.matches("org\\.pinion\\.(spi|toolkit|json|ipld)\\..*"));
+    }
+
+    @Test
+    void everyOtherExportedPackageIsMarkedAsInternal() throws IOException {
+        Set<String> published = new TreeSet<>();
+        for (Path source : Bundles.mainSources()) {
+            String text = source.endsWith("package-info.java") ? Files.readString(source) : "";
+            if (text.contains("@Export") && !text.contains("@Export(attribute = \"x-internal:=true\")")) {
+                assertThat(text).contains("@Version(\"${plugin-api-version}\")");
+                published.add(text.replaceFirst("(?s).*\npackage ([\\w.]+);.*", "$1"));
+            }
+        }
+
+        assertThat(published)
+                .hasSameElementsAs(api.stream()
+                        .map(name -> name.substring(0, name.lastIndexOf('.')))
+                        .toList());
     }
 
     /** Whether the text of a type or a signature has one of Pinion's types that is not in the plugin API. */

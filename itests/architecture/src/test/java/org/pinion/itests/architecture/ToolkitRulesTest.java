@@ -60,7 +60,7 @@ class ToolkitRulesTest {
                 .that()
                 .resideOutsideOfPackages(
                         "org.pinion.spi..",
-                        "org.pinion.toolkit.table",
+                        "org.pinion.toolkit.table..",
                         "org.pinion.consensus..",
                         "org.pinion.state",
                         "org.pinion.config",

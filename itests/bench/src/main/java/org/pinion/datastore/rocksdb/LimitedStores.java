@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 import org.pinion.itests.testkit.LimitedDisk;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
-import org.pinion.spi.datastore.DiskSetting;
+import org.pinion.spi.datastore.internal.DiskSetting;
 
 /** Opens stores on slow disks for a benchmark. It is in the datastore's package, because no setting slows a disk down. */
 @NullMarked

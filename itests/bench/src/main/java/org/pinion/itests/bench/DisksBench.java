@@ -25,9 +25,9 @@ import java.util.concurrent.Executors;
 import org.pinion.datastore.rocksdb.LimitedStores;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
-import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DiskSetting;
 
 /** Writes the blocks of one large add to a datastore with one and with four data disks, whose rates are limited. */
 final class DisksBench {

@@ -33,8 +33,8 @@ import org.pinion.pintracker.common.TrackerPreload;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.toolkit.table.ChangeLogs;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /**
  * Gives new peers a bucket of {@link NumberedFiles}. Every peer holds every object, so their stores are alike: one is written, in the order of

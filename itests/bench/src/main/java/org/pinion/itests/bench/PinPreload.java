@@ -33,8 +33,8 @@ import org.pinion.pintracker.common.TrackerPreload;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 

@@ -22,8 +22,8 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinState;
-import org.pinion.toolkit.job.PinFeed;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.toolkit.job.internal.PinFeed;
 
 /** Writes the tracker's rows into the store of a benchmark's stopped peer. It is in this package to use the tracker's own classes. */
 public final class TrackerPreload {

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.pinion.itests.testkit.ComponentBundle;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** Builds a KAR with one feature, laid out as Karaf's Maven plugin does. Its artifacts are in the group {@code org.example}. */
 final class TestKar {

@@ -29,7 +29,7 @@ import org.pinion.itests.simulator.PeerImage;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.CredentialTerms;
+import org.pinion.spi.access.internal.CredentialTerms;
 import org.pinion.spi.records.RecordReader;
 import org.pinion.state.SimulatedImport;
 import org.pinion.toolkit.table.Commits;

@@ -31,9 +31,9 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Peerstore;
-import org.pinion.spi.config.ClusterSecretStore;
-import org.pinion.spi.config.ClusterSecrets;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.config.internal.ClusterSecretStore;
+import org.pinion.spi.config.internal.ClusterSecrets;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.events.EventLog;
 

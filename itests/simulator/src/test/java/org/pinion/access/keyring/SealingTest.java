@@ -38,7 +38,7 @@ import org.pinion.itests.simulator.Feature;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
-import org.pinion.spi.access.Sealer;
+import org.pinion.spi.access.internal.Sealer;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;

@@ -39,7 +39,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.names.ObjectNames;

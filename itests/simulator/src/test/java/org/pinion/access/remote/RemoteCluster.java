@@ -32,9 +32,9 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.HttpListening;
 import org.pinion.toolkit.internal.RemoteAccess;
 
 /** Simulated peers with remote access. The simulator has no sockets, so each peer has a REST API without routes, and a server that only reports. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.access.PinRequest;
+import org.pinion.spi.access.internal.PinRequest;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.internal.ManagedJob;

@@ -33,16 +33,16 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequest;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.PinRequest;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.internal.PinMerger;
 import org.pinion.spi.events.Event;
-import org.pinion.spi.state.PinFinder;
 import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.SearchText;
+import org.pinion.spi.state.internal.PinFinder;
 
 /** What users and operators get when they want the same content. */
 class PinRequestsTest extends RequestsFixture {

@@ -35,7 +35,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
-import org.pinion.toolkit.table.ChangeLogs;
+import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /** The index and the review resume in the change logs instead of reading all requests. */
 class RequestRestartTest extends RequestsFixture {

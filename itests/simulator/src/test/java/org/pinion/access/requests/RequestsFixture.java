@@ -29,8 +29,8 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.PinRequests;
 import org.pinion.spi.cluster.Pinset;
 
 /** Two users and two simulated peers, under CRDT unless a test starts another cluster. */

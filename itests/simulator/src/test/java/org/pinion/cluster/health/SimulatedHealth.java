@@ -18,8 +18,8 @@ import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.copies.PinsetDigests;
 import org.pinion.cluster.heartbeat.HeartbeatModule;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.health.ClusterHealth;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.ClusterHealth;
 
 /** Opens the checks for problems to the simulator, which has no readiness. */
 public final class SimulatedHealth {

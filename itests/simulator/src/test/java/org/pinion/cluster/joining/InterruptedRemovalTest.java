@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.itests.simulator.SimulatedPeer;
-import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.consensus.JoinState;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.consensus.internal.JoinState;
 import org.pinion.toolkit.internal.TrustTables;
 
 /** Who is admitted, and when a peer has joined. */

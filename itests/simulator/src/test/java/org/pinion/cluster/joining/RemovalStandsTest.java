@@ -38,7 +38,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.TrustPolicy;
-import org.pinion.spi.health.ClusterHealth;
+import org.pinion.spi.health.internal.ClusterHealth;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;

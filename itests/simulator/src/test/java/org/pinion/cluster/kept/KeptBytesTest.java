@@ -31,12 +31,12 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.KeptBytesSource;
-import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.health.ClusterHealth;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.health.internal.ClusterHealth;
+import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.toolkit.internal.KeptTally;
 
 /** Each kind of kept content is listed, and what its row advises ends it. */

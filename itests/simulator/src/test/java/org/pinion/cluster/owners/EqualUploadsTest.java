@@ -25,8 +25,8 @@ import org.pinion.itests.simulator.SimulatedUpload;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.internal.PinReplacer;
 import org.pinion.spi.placement.PlacementRules;
 
 /** A pin loses nothing by an upload that has its content. */

@@ -31,7 +31,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.access.internal.PinRequests;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.internal.SelfService;

@@ -38,13 +38,13 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.internal.PinMerger;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinFinder;
-import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.SearchText;
+import org.pinion.spi.state.internal.PinFinder;
+import org.pinion.spi.state.internal.PinIndexes;
 import org.pinion.toolkit.internal.SelfService;
 import org.pinion.toolkit.internal.VersionedAdder;
 

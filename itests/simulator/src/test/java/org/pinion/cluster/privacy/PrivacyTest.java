@@ -37,9 +37,9 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.PinStatuses;
-import org.pinion.spi.config.ConfigFiles;
-import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.cluster.internal.PinStatuses;
+import org.pinion.spi.config.internal.ConfigFiles;
+import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
 

@@ -31,7 +31,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinText;
 import org.pinion.state.SimulatedImport;
 import org.pinion.toolkit.internal.ClusterPrivacy;
 import org.pinion.toolkit.internal.Members;

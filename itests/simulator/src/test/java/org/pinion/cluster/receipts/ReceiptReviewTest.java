@@ -36,7 +36,7 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.owner.OwnerId;

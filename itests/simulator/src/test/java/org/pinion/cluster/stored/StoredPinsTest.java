@@ -42,7 +42,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.pintracker.PinErrors;
-import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.pintracker.internal.StatusListener;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.QueryHandler;

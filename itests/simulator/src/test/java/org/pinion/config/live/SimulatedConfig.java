@@ -40,8 +40,8 @@ import org.pinion.config.schema.Schema;
 import org.pinion.config.schema.Section;
 import org.pinion.config.schema.SettingKey;
 import org.pinion.itests.simulator.SimulatedPeer;
-import org.pinion.spi.config.ClusterSecrets;
-import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.config.internal.ClusterSecrets;
+import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
 

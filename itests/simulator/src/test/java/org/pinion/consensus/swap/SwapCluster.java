@@ -36,7 +36,7 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.ConsensusSwap;
+import org.pinion.spi.consensus.internal.ConsensusSwap;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
@@ -45,7 +45,7 @@ import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordReader;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** A simulated cluster that can swap its consensus, with a client at each peer that notes which of its writes were acknowledged. */
 final class SwapCluster implements AutoCloseable {

@@ -31,7 +31,7 @@ import org.pinion.itests.simulator.SeedRange;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.itests.simulator.SimulatedPeer;
-import org.pinion.spi.consensus.ConsensusSwap;
+import org.pinion.spi.consensus.internal.ConsensusSwap;
 
 /** Crashes and partitions peers at every step of a swap, under a load of writes. */
 class SwapFaultsTest {

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;

@@ -27,10 +27,10 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
-import org.pinion.spi.health.ClusterHealth;
+import org.pinion.spi.health.internal.ClusterHealth;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.state.PinsCheck;
 
 /** What holds for every pin in the pin sets, whoever has asked for it. The {@link OwnerModel} knows which pins there must be. */

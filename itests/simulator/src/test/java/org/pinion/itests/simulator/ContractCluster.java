@@ -20,7 +20,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.ContractPeer;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.records.ClusterRecords;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Simulated peers without optional bundles, for the contract tests that the real components pass too. */
 final class ContractCluster implements AutoCloseable {

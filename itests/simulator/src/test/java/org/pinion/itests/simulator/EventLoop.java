@@ -33,7 +33,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Cancellable;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 
 /**
  * Runs the tasks of all peers in simulated time, in an order that only the seed decides. Tasks may block, so each has a real thread while

@@ -32,7 +32,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.internal.OwnerLookup;
 import org.pinion.toolkit.internal.RemovedSharedPins;
 

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.consensus.PinVersions;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinVersions;
+import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /**

@@ -18,8 +18,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
-import org.pinion.spi.config.ClusterPolicy;
-import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.config.internal.ClusterPolicy;
+import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;

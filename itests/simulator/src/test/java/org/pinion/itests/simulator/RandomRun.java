@@ -44,13 +44,13 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.PinRequests;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.internal.PinMerger;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.PinVersions;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinVersions;
+import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.placement.ReplicaController;
 

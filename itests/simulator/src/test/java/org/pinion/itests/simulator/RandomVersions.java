@@ -31,9 +31,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequest;
-import org.pinion.spi.access.PinRequests;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.PinRequest;
+import org.pinion.spi.access.internal.PinRequests;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.toolkit.internal.PinNames;
 

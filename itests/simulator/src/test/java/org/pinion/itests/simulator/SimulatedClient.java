@@ -48,9 +48,9 @@ import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.Adder;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
+import org.pinion.spi.cluster.internal.PinMerger;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;
@@ -58,7 +58,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinText;
 import org.pinion.toolkit.internal.VersionedAdder;
 
 /** One caller's commands at one peer, below HTTP. Each returns when it is acknowledged. */

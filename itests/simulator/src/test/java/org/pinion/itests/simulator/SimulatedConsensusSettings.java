@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.config.ConsensusSettings;
+import org.pinion.spi.config.internal.ConsensusSettings;
 
 /** The consensus section of a simulated peer. Only a saved one outlasts the process. */
 record SimulatedConsensusSettings(SimulatedProcess process) implements ConsensusSettings {

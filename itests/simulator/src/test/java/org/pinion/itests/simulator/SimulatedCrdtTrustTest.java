@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.TrustListContract;
-import org.pinion.spi.consensus.TrustSource;
+import org.pinion.spi.consensus.internal.TrustSource;
 
 class SimulatedCrdtTrustTest extends TrustListContract {
     @AutoClose

@@ -40,9 +40,9 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
-import org.pinion.spi.ipfsconnector.IpfsScrub;
-import org.pinion.spi.ipfsconnector.StoredBlock;
-import org.pinion.spi.ipfsconnector.UnavailableCopies;
+import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
+import org.pinion.spi.ipfsconnector.internal.StoredBlock;
+import org.pinion.spi.ipfsconnector.internal.UnavailableCopies;
 import org.pinion.toolkit.internal.TrashAnchor;
 
 /** An IPFS node that collects garbage at once, so that a wrong unpin always costs the copy. It survives restarts of its peer. */

@@ -45,16 +45,16 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
-import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.config.internal.JoinSettings;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** One machine of a {@link SimulatedCluster}: its disk, clock and IPFS node, and a process that can be killed and started. */
 public final class SimulatedPeer {

@@ -20,7 +20,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.ConsensusContract;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Runs the {@link ConsensusContract} on simulated peers. */
 abstract class SimulatedPinsetContract extends ConsensusContract {

@@ -30,7 +30,7 @@ import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.records.RecordReader;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 /** One process's state machine under {@link SimulatedRaft}, and its reads from other members. */
 final class SimulatedRaftReplica implements BarrierReader.Replica {

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.pinion.itests.testkit.contract.ContractPeer;
 import org.pinion.itests.testkit.contract.ReplicatedLogContract;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 class SimulatedRaftReplicationTest extends ReplicatedLogContract {
     @AutoClose

@@ -40,8 +40,8 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.NamedCluster;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.internal.NamedCluster;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.monitor.Monitor;
@@ -51,7 +51,7 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 /** A peer is reported as safe to remove exactly when no pin depends on it. */
 @Tag("slow")

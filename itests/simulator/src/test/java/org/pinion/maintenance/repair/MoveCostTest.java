@@ -38,7 +38,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.records.ClusterRecords;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 /** What a repair or drain costs the whole cluster follows the pins that move. */
 class MoveCostTest extends RepairFixture {

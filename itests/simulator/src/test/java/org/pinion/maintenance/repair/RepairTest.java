@@ -45,7 +45,7 @@ import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.MoveSource;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 /** Lost, full and failing holders are replaced, within the brakes. */
 class RepairTest extends RepairFixture {

@@ -30,7 +30,7 @@ import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.capacity.SizeReports;
-import org.pinion.spi.informer.InformerTrigger;
+import org.pinion.spi.informer.internal.InformerTrigger;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.placement.AllocationFilter;
 

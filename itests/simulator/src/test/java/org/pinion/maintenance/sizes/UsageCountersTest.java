@@ -40,7 +40,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.DiskUse;
 
 /** The counters behind {@code usage} agree with the pin set without reading it. */

@@ -30,8 +30,8 @@ import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.state.PinState;
-import org.pinion.spi.state.RemovedPins;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.spi.state.internal.RemovedPins;
 
 /** The trash does not leave with a peer. Only C has the content, and the retention is an hour. */
 class LeavingPeersTrashTest {

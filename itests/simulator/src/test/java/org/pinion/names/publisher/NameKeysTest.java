@@ -32,7 +32,7 @@ import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.flow.Cursor;

@@ -40,7 +40,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.names.ClusterNames;

@@ -35,7 +35,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.SimulatedProcess;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.spi.endpoint.EndpointProvider;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /** The checks of a version's content before the name switches. */
 class SiteCheckTest extends NamesFixture {

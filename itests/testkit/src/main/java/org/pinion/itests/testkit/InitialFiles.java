@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.config.internal.JoinSettings;
 
 /**
  * The files of new peers. {@code init} costs a second of CPU time, so it runs once for each distribution and environment; further

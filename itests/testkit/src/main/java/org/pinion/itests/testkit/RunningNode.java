@@ -78,9 +78,9 @@ import org.pinion.spi.names.IpnsTransport;
 import org.pinion.spi.names.NameResolver;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * A JUnit extension that runs an embedded IPFS node on RocksDB in the test's process, with its APIs on loopback sockets. The

@@ -13,10 +13,8 @@
  */
 /** What tests of the assembled programs share: real processes, started, asked and ended by id. */
 @Export
-@Version("1.0.0")
 @NullMarked
 package org.pinion.itests.testkit;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -14,9 +14,9 @@
 package org.pinion.access.audit;
 
 import java.util.Locale;
-import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.AuditEntry;
 
 /** The parts of the log. Each has its own limits, so that a flood of one kind cannot displace the others. */
 enum AuditCategory {

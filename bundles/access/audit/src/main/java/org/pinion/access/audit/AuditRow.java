@@ -16,8 +16,8 @@ package org.pinion.access.audit;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.internal.AuditEntry;
 
 /**
  * An entry as it is stored.

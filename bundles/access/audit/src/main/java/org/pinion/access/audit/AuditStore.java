@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 

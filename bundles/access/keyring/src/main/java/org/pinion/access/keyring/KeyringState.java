@@ -16,7 +16,7 @@ package org.pinion.access.keyring;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.spi.config.ClusterSecrets;
+import org.pinion.spi.config.internal.ClusterSecrets;
 
 /**
  * What a peer reports about its cluster secrets. It holds fingerprints, which are empty for a secret that is not set.

@@ -31,13 +31,13 @@ import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
-import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.credential.RevocationResult;
-import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.job.internal.Dormant;
 
 /** Creates, lists, renews and revokes share links. Every role may, because a user shares only their own content. */
 final class LinkEndpoints {

@@ -22,7 +22,7 @@ import org.pinion.json.model.links.NewShareLink;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;

@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.claim.Claim;

@@ -23,7 +23,7 @@ import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.GoDuration;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /** Bounds the lifetime and the number of links. Pure. */
 final class LinkLimits {

@@ -32,9 +32,9 @@ import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.TrashReach;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.table.ChangeLogs;
 import org.pinion.toolkit.table.Commits;
 import org.pinion.toolkit.table.TableRows;
+import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /**
  * The job {@code links.review}: it ends the claims of links that have ended, ends links with their sources, and gives a claim to those that have

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.toolkit.table.TableRows;
 
 /**

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.credential.FoundCredential;
 import org.pinion.toolkit.internal.ShareLinks;

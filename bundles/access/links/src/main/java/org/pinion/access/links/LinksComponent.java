@@ -25,8 +25,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.access.SealedValues;
-import org.pinion.spi.access.UsageSource;
+import org.pinion.spi.access.internal.SealedValues;
+import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
@@ -38,10 +38,10 @@ import org.pinion.toolkit.credential.CreatedCredentials;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.internal.LinkedContent;
 import org.pinion.toolkit.internal.ShareLinks;
-import org.pinion.toolkit.job.Dormant;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.Dormant;
 
 /** Registers the services of this bundle. Apart from one barrier after the start, it is dormant while the cluster has no links. */
 @Component(

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.config.SectionValues;
 
 /** Turns the claims of a verified token into a caller, by the settings of one issuer. Pure. */

@@ -35,7 +35,7 @@ import org.pinion.json.model.oidc.OidcIssuer;
 import org.pinion.json.model.oidc.OidcSession;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;

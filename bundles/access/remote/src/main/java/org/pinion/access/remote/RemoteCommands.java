@@ -32,7 +32,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.endpoint.EndpointCall;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.part.Part;

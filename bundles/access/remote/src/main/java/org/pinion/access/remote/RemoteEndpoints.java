@@ -25,7 +25,7 @@ import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
-import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.job.internal.Dormant;
 
 /** Declares the endpoints and commands of remote access. Any thread. */
 final class RemoteEndpoints {

@@ -27,8 +27,8 @@ import org.osgi.framework.ServiceRegistration;
 import org.pinion.common.LocalAddresses;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.internal.HttpListening;
 import org.pinion.spi.part.Parts;
 
 /** Registers a {@link TlsListener} for each API of this peer, and knows what the server has made of them. Thread-safe. */

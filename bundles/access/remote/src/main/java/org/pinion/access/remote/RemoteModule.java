@@ -15,8 +15,8 @@ package org.pinion.access.remote;
 
 import java.util.List;
 import org.osgi.framework.BundleContext;
-import org.pinion.spi.access.SealedValues;
-import org.pinion.spi.access.Sealer;
+import org.pinion.spi.access.internal.SealedValues;
+import org.pinion.spi.access.internal.Sealer;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.part.Parts;

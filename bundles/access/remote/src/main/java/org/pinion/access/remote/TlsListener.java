@@ -22,12 +22,12 @@ import org.pinion.common.http.ExtraListener;
 import org.pinion.common.http.ForwardingExchange;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.http.AccessSettings;
-import org.pinion.spi.http.BrowserApi;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
-import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.BrowserApi;
+import org.pinion.spi.http.internal.NonBlockingHandler;
 
 /** An API on its port for other machines. Its other settings follow those of the API's own listener. Any thread. */
 class TlsListener extends ExtraListener {

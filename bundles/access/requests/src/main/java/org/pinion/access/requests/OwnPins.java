@@ -33,11 +33,11 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinFinder;
-import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.SearchText;
+import org.pinion.spi.state.internal.PinFinder;
+import org.pinion.spi.state.internal.PinIndexes;
 
 /** Reads, searches and sorts one user's pins. Several requests and versions for a CID appear as one pin. Blocks. */
 final class OwnPins implements PinFinder, PinIndexes {

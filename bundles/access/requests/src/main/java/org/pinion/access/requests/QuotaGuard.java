@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.access.ByteQuotas;
+import org.pinion.spi.access.internal.ByteQuotas;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guard;

@@ -32,7 +32,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * One version of a user's request. Its terms never change: new terms make a new version, and the old one ends.

@@ -42,9 +42,9 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordChanges;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.toolkit.table.ChangeLogs;
+import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.table.TableRows;
+import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /**
  * Keeps the {@link RequestRows} equal to the records, and publishes the events of requests. It applies changes in the order in

@@ -23,15 +23,15 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.StatusListener;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.toolkit.job.DormantListener;
+import org.pinion.spi.pintracker.internal.StatusListener;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.DormantListener;
+import org.pinion.toolkit.job.internal.KeyQueue;
 
 /**
  * The jobs that index requests, complete interrupted writes and check changed requests. They have no timer while the cluster has no

@@ -22,7 +22,7 @@ import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.ClaimRecords;
 import org.pinion.toolkit.claim.ClaimSummary;
 import org.pinion.toolkit.claim.UndoRules;
-import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.job.internal.Dormant;
 
 /** The rules of the claims of the kind {@code request}. Any thread. */
 final class RequestKind implements ClaimKind {

@@ -38,7 +38,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.table.Commit;
 import org.pinion.toolkit.table.Commits;
 import org.pinion.toolkit.table.RowCodec;

@@ -32,8 +32,8 @@ import org.pinion.spi.part.Part;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.KeyQueue;
 
 /** Counts the sizes of requests as they become known, and refuses content that turns out to exceed a quota. Any thread. */
 final class RequestSizeJobs {

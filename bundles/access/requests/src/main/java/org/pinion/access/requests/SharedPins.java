@@ -28,7 +28,7 @@ import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** The cluster's pins as this bundle reads and claims them. Blocks; any thread. */
 final class SharedPins {

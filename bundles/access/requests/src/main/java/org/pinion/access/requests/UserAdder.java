@@ -40,7 +40,7 @@ import org.pinion.spi.adder.MergingAdder;
 import org.pinion.spi.adder.ReplacingAdder;
 import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.internal.PinMerger;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.QuotaAwareTarget;
 import org.pinion.toolkit.table.Commits;

@@ -30,12 +30,12 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequest;
-import org.pinion.spi.access.PinRequests;
-import org.pinion.spi.access.PinView;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.exec.InlineCapable;
+import org.pinion.spi.access.internal.PinRequest;
+import org.pinion.spi.access.internal.PinRequests;
+import org.pinion.spi.access.internal.PinView;
 import org.pinion.spi.exec.InlinePermit;
+import org.pinion.spi.exec.internal.InlineCapable;
 import org.pinion.spi.flow.Cursor;
 
 /** Implements {@link PinRequests}. */

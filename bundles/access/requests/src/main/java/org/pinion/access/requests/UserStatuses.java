@@ -36,9 +36,9 @@ import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.cluster.PinStatuses;
-import org.pinion.spi.exec.InlineCapable;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.exec.InlinePermit;
+import org.pinion.spi.exec.internal.InlineCapable;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.internal.StatusCandidates;
 

@@ -16,7 +16,7 @@ package org.pinion.access.users;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.toolkit.credential.CredentialOwner;
 
 /**

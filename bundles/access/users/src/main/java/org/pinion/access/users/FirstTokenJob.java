@@ -21,7 +21,7 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.start.internal.PendingStart;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;

@@ -21,8 +21,8 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
-import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.toolkit.internal.SelfService;
 
 /** Keeps administrators from losing their access to the APIs without knowing it. Any thread; blocks on the disk. */

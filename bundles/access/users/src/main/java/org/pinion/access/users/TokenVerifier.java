@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.CredentialTerms;
+import org.pinion.spi.access.internal.CredentialTerms;
 import org.pinion.toolkit.credential.Credentials;
 import org.pinion.toolkit.credential.FoundCredential;
 

@@ -29,8 +29,8 @@ import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
-import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.flow.Cursor;
 
 /** The endpoints and commands for users. All of them are for administrators. */

@@ -25,8 +25,8 @@ import org.pinion.json.model.users.RemovedUser;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
-import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.owner.OwnerMarks;
 
 /**

@@ -22,7 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.credential.Creator;

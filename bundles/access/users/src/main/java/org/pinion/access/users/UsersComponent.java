@@ -28,7 +28,7 @@ import org.pinion.json.model.users.UserInvitation;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointProvider;

@@ -35,10 +35,10 @@ import org.pinion.common.LocalAddresses;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.itests.testkit.OwnAuthority;
 import org.pinion.itests.testkit.fakes.TestFolder;
-import org.pinion.spi.config.LiveConfig;
 import org.pinion.spi.config.PeerFolder;
-import org.pinion.spi.http.HttpListening;
+import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.internal.HttpListening;
 import org.pinion.toolkit.internal.RemoteAccess;
 
 @Tag("slow")

@@ -37,10 +37,10 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.HttpListening;
 import org.pinion.spi.part.Parts;
 
 /** The plain HTTP listener that answers ACME challenges and redirects to HTTPS. Orders begin once it listens. */

@@ -31,7 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.pinion.common.http.EnvironmentProxies;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.tls.SystemTrust;
 import org.pinion.toolkit.job.JobRun;
 import org.shredzone.acme4j.AccountBuilder;

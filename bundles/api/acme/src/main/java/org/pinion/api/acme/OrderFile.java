@@ -30,7 +30,7 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * The order whose certificate may have been issued but is not stored yet. Certificates are rationed, so it is resumed after a failure

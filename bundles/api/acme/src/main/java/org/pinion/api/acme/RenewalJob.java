@@ -31,7 +31,7 @@ import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.RetryLaterException;
+import org.pinion.toolkit.job.internal.RetryLaterException;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.slf4j.Logger;

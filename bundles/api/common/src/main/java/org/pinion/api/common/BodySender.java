@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.StepwiseTask;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.exec.Reservation;

@@ -27,7 +27,7 @@ import org.pinion.common.http.Preconditions;
 import org.pinion.common.http.RangeSelection;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 
 /**

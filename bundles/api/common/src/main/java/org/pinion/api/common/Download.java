@@ -27,7 +27,7 @@ import org.pinion.common.http.ByteRange;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.StepwiseTask;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.exec.Reservation;

@@ -18,7 +18,7 @@ import org.pinion.ipld.dag.tar.UnixFsTar;
 import org.pinion.ipld.dag.tar.UnsafeEntryException;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /** Writes files as a tar archive for an API that reports refusals by their status. Any thread. */
 public final class TarArchive {

@@ -15,11 +15,9 @@
  * What the gateway, the Kubo RPC API and the content endpoints share: reading blocks within the deadline of a request,
  * media types, responses with ranges, and Kubo's formats. A library without components.
  */
-@Export
-@Version("2.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.api.common;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -40,7 +40,7 @@ import org.pinion.spi.names.ContentResolver.Resolved;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.internal.PinIndexes;
 import org.pinion.toolkit.internal.PinNames;
 import org.pinion.toolkit.internal.SiteNames;
 import org.pinion.toolkit.internal.VersionedName;

@@ -41,7 +41,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.denylist.Denylist;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.names.ContentResolver.Resolved;
 

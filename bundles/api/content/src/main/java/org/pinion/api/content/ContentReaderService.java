@@ -33,7 +33,7 @@ import org.pinion.spi.config.Secrets;
 import org.pinion.spi.content.ContentReader;
 import org.pinion.spi.content.FileContent;
 import org.pinion.spi.content.FileResponse;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.MemoryUse;

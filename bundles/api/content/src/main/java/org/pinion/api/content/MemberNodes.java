@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.cluster.Peers;
+import org.pinion.spi.cluster.internal.Peers;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.slf4j.Logger;

@@ -42,11 +42,11 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.names.ObjectNames;
-import org.pinion.spi.state.PinFinder;
+import org.pinion.spi.state.internal.PinFinder;
 
 /** The commands that read content, with {@code BUCKET/KEY} in place of a pin's name. */
 class ObjectReferencesTest {

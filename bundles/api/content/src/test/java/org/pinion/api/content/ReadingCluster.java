@@ -79,7 +79,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.query.QueryHandler;
-import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.internal.PinIndexes;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;

@@ -39,9 +39,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequests;
-import org.pinion.spi.access.PinView;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.PinRequests;
+import org.pinion.spi.access.internal.PinView;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
@@ -50,7 +50,7 @@ import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.ContentResolver;
-import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.internal.PinIndexes;
 import org.pinion.toolkit.internal.PinNames;
 
 class ReferencesTest {

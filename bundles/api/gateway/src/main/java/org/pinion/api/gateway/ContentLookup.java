@@ -33,7 +33,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /** Finds the blocks that paths below the root of a request lead to, and refuses those that are blocked. For one thread. */
 final class ContentLookup implements SiteTree {

@@ -24,7 +24,7 @@ import org.pinion.api.gateway.GatewaySettings.Scope;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.denylist.Denylist;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * Where one request gets its blocks: from the node and the cache, then from the cluster's peers if the cluster pins its root, and

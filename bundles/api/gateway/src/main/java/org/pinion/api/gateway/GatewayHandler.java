@@ -31,7 +31,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
 import org.pinion.spi.denylist.Denylist;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.names.ClusterNames;

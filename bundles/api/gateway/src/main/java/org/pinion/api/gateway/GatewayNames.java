@@ -29,7 +29,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.denylist.Denylist;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.ResolvedName;
 import org.pinion.spi.names.SiteOptions;

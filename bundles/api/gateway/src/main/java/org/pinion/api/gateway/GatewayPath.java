@@ -16,7 +16,7 @@ package org.pinion.api.gateway;
 import java.util.List;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /**
  * The content path of a gateway request, such as {@code /ipfs/<cid>/name/name}.

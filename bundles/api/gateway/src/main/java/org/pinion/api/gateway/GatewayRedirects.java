@@ -23,7 +23,7 @@ import org.pinion.common.site.RedirectRules;
 import org.pinion.common.site.UrlText;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 
 /** Redirects gateway requests to their canonical URL. */

@@ -45,7 +45,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.names.SiteOptions;
 

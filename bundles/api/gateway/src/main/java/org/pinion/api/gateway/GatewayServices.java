@@ -24,7 +24,7 @@ import org.pinion.spi.names.NameResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.ShareLinks;
 import org.pinion.toolkit.query.Queries;
 

@@ -28,8 +28,8 @@ import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ByteSize;
 import org.pinion.spi.config.SectionValues;
+import org.pinion.spi.config.internal.ByteSize;
 
 /**
  * The keys of {@code api.gateway} that say what is served, and under which host names.

@@ -33,7 +33,7 @@ import org.pinion.spi.ipfsnode.LocalPins;
 import org.pinion.spi.ipfsnode.NodeRetrieval;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 import org.slf4j.Logger;

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.HeaderValue;
+import org.pinion.spi.http.internal.HeaderValue;
 
 /**
  * The response format that a request selects.

@@ -22,7 +22,7 @@ import org.pinion.common.site.RedirectRules;
 import org.pinion.common.site.SiteFiles;
 import org.pinion.common.site.SiteUrl;
 import org.pinion.ipld.dag.path.IpfsPath;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.names.SiteOptions;
 
 /**

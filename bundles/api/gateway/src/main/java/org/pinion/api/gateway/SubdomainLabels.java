@@ -22,7 +22,7 @@ import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /**
  * Converts the root of a content path to the first label of a subdomain, and back.

@@ -42,7 +42,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.query.PeerQueries;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** What the scope {@code cluster} returns for a stored block that is no root, depending on what another peer knows. */
 class GatewayScopeTest implements PeerQueries, PeerNames {

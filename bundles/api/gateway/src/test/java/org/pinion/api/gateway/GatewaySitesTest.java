@@ -41,7 +41,7 @@ import org.pinion.itests.testkit.RawResponse;
 import org.pinion.itests.testkit.RunningNode;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.names.ClusterNames;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Sites under their own hosts, with bad input. */
 class GatewaySitesTest {

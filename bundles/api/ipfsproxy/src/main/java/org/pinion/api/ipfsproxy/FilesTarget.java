@@ -26,7 +26,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /**
  * The option {@code to-files} of {@code add}: what was added gets a name in the IPFS node's own files. Calls block.

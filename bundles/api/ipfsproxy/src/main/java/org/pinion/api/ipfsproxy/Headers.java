@@ -23,7 +23,7 @@ import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.StreamEnd;
+import org.pinion.spi.http.internal.StreamEnd;
 
 /**
  * What of the headers is passed on. Pure.

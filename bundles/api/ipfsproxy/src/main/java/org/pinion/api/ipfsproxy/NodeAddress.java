@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 
 /**
  * Where the IPFS node's RPC API is.

@@ -19,8 +19,8 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.HttpListening;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.http.internal.HttpListening;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.client.Request;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.http.CrossSiteGuard;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.internal.CrossSiteGuard;
 
 /**
  * Applies the IPFS node's list of allowed origins to the commands that the cluster answers in its place. The node checks

@@ -40,8 +40,8 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.cluster.PinReplacer;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.internal.PinReplacer;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Parts;
 

@@ -39,7 +39,7 @@ import org.pinion.spi.adder.AddSource.Entry;
 import org.pinion.spi.adder.AddSource.Kind;
 import org.pinion.spi.adder.FullFolders;
 import org.pinion.spi.adder.PartSource;
-import org.pinion.spi.http.CidText;
+import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 
 /** {@code add}: files and folders of the body become blocks of the node. */

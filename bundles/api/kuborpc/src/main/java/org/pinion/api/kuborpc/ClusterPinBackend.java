@@ -32,8 +32,8 @@ import org.pinion.spi.config.Secrets;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.UnpinRetention;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * Makes each pin a request in the cluster. The caller has the role {@code own} there, so it ends only its own requests, and the local pins that

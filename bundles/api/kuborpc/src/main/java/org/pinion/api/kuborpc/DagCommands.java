@@ -39,8 +39,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.http.CidText;
-import org.pinion.spi.http.MultipartReader;
+import org.pinion.spi.http.internal.CidText;
+import org.pinion.spi.http.internal.MultipartReader;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 
 /** Blocks as values, and whole DAGs as CAR. */

@@ -40,7 +40,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.http.CidText;
+import org.pinion.spi.http.internal.CidText;
 
 /** Files and directories are read. */
 final class FileCommands {

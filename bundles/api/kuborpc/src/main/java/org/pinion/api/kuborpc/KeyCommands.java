@@ -26,7 +26,7 @@ import org.pinion.ipld.multiformats.KeyFormat;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
-import org.pinion.spi.http.CidText;
+import org.pinion.spi.http.internal.CidText;
 
 /** The commands for the node's IPNS keys. */
 final class KeyCommands {

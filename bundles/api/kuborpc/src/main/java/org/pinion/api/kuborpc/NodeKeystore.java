@@ -31,7 +31,7 @@ import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Multibase;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

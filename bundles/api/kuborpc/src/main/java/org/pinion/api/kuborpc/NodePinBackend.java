@@ -25,8 +25,8 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.UnpinRetention;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.state.internal.PinState;
 
 /** Pins on this peer's node alone. As with Kubo, the caller also sees the cluster's copies. */
 final class NodePinBackend implements PinBackend {

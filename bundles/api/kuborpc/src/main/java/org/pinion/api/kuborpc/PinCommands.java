@@ -38,7 +38,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.http.CidText;
+import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /** The {@code pin} commands of administrators. */

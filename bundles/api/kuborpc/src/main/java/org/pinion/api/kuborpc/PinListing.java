@@ -35,7 +35,7 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.http.CidText;
+import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsnode.NodeRetrieval;

@@ -30,7 +30,7 @@ import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.http.CidText;
+import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.names.ResolveOptions;
 
 /** Links of blocks. */

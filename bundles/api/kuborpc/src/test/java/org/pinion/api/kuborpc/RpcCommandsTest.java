@@ -39,7 +39,7 @@ import org.pinion.ipld.dag.BlockCodec;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.RunningNode;
-import org.pinion.spi.pintracker.UnpinRetention;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
 
 /** The commands of Kubo's RPC API over HTTP. */
 class RpcCommandsTest {

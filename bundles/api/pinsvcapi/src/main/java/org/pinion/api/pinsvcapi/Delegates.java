@@ -29,7 +29,7 @@ import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.Peers;
+import org.pinion.spi.cluster.internal.Peers;
 import org.pinion.spi.part.Part;
 
 /** Finds the addresses of the IPFS nodes that hold pins. It asks each peer once, and serves one response on one thread. */

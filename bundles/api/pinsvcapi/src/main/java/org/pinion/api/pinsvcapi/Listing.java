@@ -28,11 +28,11 @@ import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.StatusFilter;
-import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
+import org.pinion.spi.state.internal.PinIndexes;
 
 /**
  * Lists pins page by page. The first page is always of the present; the pages behind it come from the same look at all

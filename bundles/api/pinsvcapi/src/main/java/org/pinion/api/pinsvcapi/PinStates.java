@@ -24,7 +24,7 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.CopyState;
@@ -39,14 +39,14 @@ import org.pinion.toolkit.internal.StorageSurvey;
 /** Finds the state of pins, so that none is {@code pinned} unless it is stored by the {@link StorageRule}. Any thread. */
 record PinStates(
         Part<Members> members,
-        Part<org.pinion.spi.state.PinState> pins,
+        Part<org.pinion.spi.state.internal.PinState> pins,
         Part<ReplicaMover> surveys,
         Part<PinStorage> storage,
         Part<ClusterConfig> config) {
     PinStates(Parts parts) {
         this(
                 parts.of(Members.class),
-                parts.of(org.pinion.spi.state.PinState.class),
+                parts.of(org.pinion.spi.state.internal.PinState.class),
                 parts.of(ReplicaMover.class),
                 parts.of(PinStorage.class),
                 parts.of(ClusterConfig.class));

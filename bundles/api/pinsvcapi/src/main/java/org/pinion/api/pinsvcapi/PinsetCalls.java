@@ -31,16 +31,16 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.cluster.Peers;
-import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.internal.Peers;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.internal.PinIndexes;
 
 /**
  * The pinning service on the pin set itself, as operators use it. The cluster has one pin for each CID, so the CID is the request ID

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.KuboReplies;
 import org.pinion.api.pinsvcapi.PinStatusJson.Status;
 import org.pinion.spi.PeerPinStatus;
-import org.pinion.spi.access.PinRequest;
-import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.access.internal.PinRequest;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.flow.Cursor;
 
 /**

@@ -42,10 +42,10 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.internal.PinIndexes;
 
 /** Pages of a pin set, read as Kubo's client does: with the time of the last pin it has, until the count is that of the page. */
 @Timeout(60)

@@ -72,7 +72,7 @@ class PinStatesTest {
                         arguments == null ? List.of(member(ONLINE), member(OFFLINE)) : member((PeerId) arguments[0]));
         return new PinStates(
                 Part.of(fake(Members.class, none -> snapshot)),
-                Part.of(fake(org.pinion.spi.state.PinState.class, cid -> Optional.of(pin))),
+                Part.of(fake(org.pinion.spi.state.internal.PinState.class, cid -> Optional.of(pin))),
                 Part.of(fake(
                         ReplicaMover.class,
                         arguments -> CompletableFuture.completedFuture(

@@ -40,7 +40,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /**
  * Runs one bulk request on its worker thread. An item passes two bounded queues, in the order of the list: its path is resolved,

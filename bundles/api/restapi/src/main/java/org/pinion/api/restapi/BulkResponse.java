@@ -29,7 +29,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /** Writes the results of one bulk request, and counts them for its summary. Not thread-safe. */
 final class BulkResponse {

@@ -27,7 +27,7 @@ import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /** A request whose parameters were checked against an endpoint's declaration. */
 final class CheckedCall implements EndpointCall {

@@ -27,10 +27,10 @@ import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;
-import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.endpoint.internal.EndpointRegistry;
 
 /** Publishes the commands that endpoints declare, because {@code ipfs-cluster-ctl} runs in another process. */
 public final class CommandList {

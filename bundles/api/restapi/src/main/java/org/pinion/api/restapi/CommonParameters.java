@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Parameter;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /** The parameters that several built-in endpoints declare. */
 final class CommonParameters {

@@ -18,7 +18,7 @@ import java.util.Set;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /**
  * Refuses empty query parameters. A script's unset variable produces them, and a handler would take one for a missing parameter, which often

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.FollowerTemplate;
-import org.pinion.spi.config.FollowerTemplates;
+import org.pinion.spi.config.internal.FollowerTemplates;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Payload;

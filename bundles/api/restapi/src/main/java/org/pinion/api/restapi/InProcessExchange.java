@@ -23,7 +23,7 @@ import org.pinion.common.http.ForwardingExchange;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.endpoint.internal.EndpointRegistry;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 

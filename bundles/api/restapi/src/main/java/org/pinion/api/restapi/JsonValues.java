@@ -35,7 +35,7 @@ import org.pinion.spi.Alert;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.endpoint.JsonHandler;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /** Converts between JSON and the plain values of {@link JsonHandler}s and events. Stateless. */
 final class JsonValues {

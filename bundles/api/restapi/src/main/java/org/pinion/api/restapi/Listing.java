@@ -26,7 +26,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.state.PinQuery;
 
 /**

@@ -22,7 +22,7 @@ import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /** The parameters that concern an existing pin, in the routes that pin. */
 final class MergeParameters {

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
-import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.endpoint.internal.EndpointRegistry;
 
 /**
  * Generates the OpenAPI document from the declarations of the endpoints.

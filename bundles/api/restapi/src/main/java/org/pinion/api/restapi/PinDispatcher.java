@@ -21,7 +21,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.NonBlockingHandler;
+import org.pinion.spi.http.internal.NonBlockingHandler;
 
 /**
  * Takes pin requests from the server's selector to a few threads of its own. A pin reads the datastore, so it must not run on the

@@ -27,7 +27,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.state.PinOrder;
 import org.pinion.spi.state.SearchText;

@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.Endpoint;
-import org.pinion.spi.http.CrossSiteGuard;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.CrossSiteGuard;
 
 /**
  * Guards an endpoint that {@link Endpoint#isSensitive}: its caller must be authenticated or on the peer's machine. The server has

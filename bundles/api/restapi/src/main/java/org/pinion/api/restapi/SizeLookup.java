@@ -25,14 +25,14 @@ import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.Pin;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.access.internal.PinRequests;
 import org.pinion.spi.capacity.FetchProgress;
 import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.capacity.Sized;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.part.Part;
 
 /** Adds sizes and progress to the rows of one response that has the parameter {@code size}. Blocks; for one thread. */

@@ -28,7 +28,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
-import org.pinion.spi.consensus.History;
+import org.pinion.spi.consensus.internal.History;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -38,7 +38,7 @@ import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -46,7 +46,7 @@ import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.records.SavedRecord;
 import org.pinion.spi.records.StateExports;
 import org.pinion.spi.records.StateSnapshot;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.ClusterPrivacy;
 
 /** The pin set as a whole: saved, and brought back. */

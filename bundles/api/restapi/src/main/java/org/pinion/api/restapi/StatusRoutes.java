@@ -37,9 +37,9 @@ import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.access.internal.PinRequests;
 import org.pinion.spi.capacity.SizeReports;
-import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -50,10 +50,10 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.PinReconciler;
+import org.pinion.spi.pintracker.internal.PinReconciler;
 import org.pinion.toolkit.internal.StatusCandidates;
 
 /** Status of pins, and recovery. */

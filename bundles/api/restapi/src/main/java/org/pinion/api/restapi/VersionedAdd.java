@@ -32,8 +32,8 @@ import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.MultipartReader;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.MultipartReader;
+import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.toolkit.internal.VersionedAdder;
 
 /**

@@ -21,7 +21,7 @@ import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /** The parameters that make a request wait until its pin is stored. */
 final class WaitParameters {

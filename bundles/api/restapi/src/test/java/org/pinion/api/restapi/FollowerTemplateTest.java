@@ -30,7 +30,7 @@ import org.pinion.cli.ctl.Ctl;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
 import org.pinion.spi.config.FollowerTemplate;
-import org.pinion.spi.config.FollowerTemplates;
+import org.pinion.spi.config.internal.FollowerTemplates;
 
 /** Who gets the template for followers, and in which form. */
 class FollowerTemplateTest {

@@ -34,7 +34,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 class FormsTest {
     private static final Instant NOW = Instant.parse("2026-11-22T14:30:58Z");

@@ -31,11 +31,11 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.FollowerTemplate;
-import org.pinion.spi.config.FollowerTemplates;
+import org.pinion.spi.config.internal.FollowerTemplates;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
-import org.pinion.spi.endpoint.EndpointRegistry;
 import org.pinion.spi.endpoint.Payload;
+import org.pinion.spi.endpoint.internal.EndpointRegistry;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 

@@ -51,18 +51,18 @@ import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.Adder;
-import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Health;
-import org.pinion.spi.cluster.Peers;
-import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.cluster.internal.Bandwidth;
+import org.pinion.spi.cluster.internal.Peers;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
-import org.pinion.spi.pintracker.PinReconciler;
-import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.pintracker.internal.PinReconciler;
 import org.pinion.spi.state.PinQuery;
+import org.pinion.spi.state.internal.PinIndexes;
 
 /** A cluster of two peers in memory. */
 final class MemoryCluster

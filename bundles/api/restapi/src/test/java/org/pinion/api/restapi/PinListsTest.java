@@ -53,7 +53,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.internal.PinMerger;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;

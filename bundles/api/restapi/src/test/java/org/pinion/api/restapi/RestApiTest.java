@@ -32,14 +32,14 @@ import org.pinion.json.Rfc3339;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.consensus.Quorum;
+import org.pinion.spi.cluster.internal.Bandwidth;
 import org.pinion.spi.consensus.QuorumState;
-import org.pinion.spi.health.ClusterHealth;
+import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.internal.ClusterHealth;
 
 /** The API as bytes on the wire. */
 class RestApiTest {

@@ -36,8 +36,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinsetImport.Progress;
 import org.pinion.spi.cluster.PinsetImport.Wishes;
-import org.pinion.spi.consensus.History;
 import org.pinion.spi.consensus.HistoryReport;
+import org.pinion.spi.consensus.internal.History;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.privacy.Privacy;
 

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.pinion.buckets.api.ObjectContent;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.http.HeaderValue;
-import org.pinion.spi.http.MultipartReader;
+import org.pinion.spi.http.internal.HeaderValue;
+import org.pinion.spi.http.internal.MultipartReader;
 
 /**
  * Stores the file of an HTML form. Its credential is in the fields before the file, so the request arrives as an anonymous one. For one thread.

@@ -19,9 +19,9 @@ import org.pinion.buckets.api.Buckets;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.CredentialTerms;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.CredentialTerms;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.toolkit.credential.Creator;
 
 /**

@@ -32,7 +32,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.HostSettings;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.MemoryBudget;

@@ -40,8 +40,8 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.internal.HttpListening;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -45,11 +45,11 @@ import org.pinion.api.server.auth.ApiGuard;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.access.AuditLog;
-import org.pinion.spi.access.BrowserSignIn;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.access.internal.AuditLog;
+import org.pinion.spi.access.internal.BrowserSignIn;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.AccessSettings.Authentication;
 

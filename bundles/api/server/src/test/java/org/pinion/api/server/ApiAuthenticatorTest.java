@@ -31,7 +31,7 @@ import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.ApiAuthenticator;
 import org.pinion.spi.http.Exchange;

@@ -38,8 +38,8 @@ import org.pinion.api.server.dispatch.RequestWorkers;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
-import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.NonBlockingHandler;
 
 /** Handlers that block never stop the selector. */
 @Timeout(60)

@@ -38,8 +38,8 @@ import org.pinion.spi.http.ApiAuthenticator;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
-import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.NonBlockingHandler;
 import org.pinion.spi.part.Part;
 
 /** An API with one route for each kind of requirement, and an authenticator whose tokens a test sets. */

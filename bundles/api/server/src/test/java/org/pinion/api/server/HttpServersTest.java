@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.internal.HttpListening;
 
 class HttpServersTest {
     private final Surroundings around = new Surroundings();

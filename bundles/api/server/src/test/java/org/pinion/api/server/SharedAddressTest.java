@@ -36,13 +36,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.http.BrowserApi;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.http.Route.Access;
+import org.pinion.spi.http.internal.BrowserApi;
+import org.pinion.spi.http.internal.HttpListening;
 
 /** Several APIs whose settings name the same address. */
 class SharedAddressTest {

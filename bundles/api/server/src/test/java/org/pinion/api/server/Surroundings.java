@@ -37,7 +37,7 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
-import org.pinion.spi.http.HttpListening;
+import org.pinion.spi.http.internal.HttpListening;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
 

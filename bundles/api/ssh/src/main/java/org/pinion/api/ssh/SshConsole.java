@@ -34,7 +34,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.internal.AuditLog;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;

@@ -23,9 +23,9 @@ import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
 import org.apache.sshd.server.auth.pubkey.PublickeyAuthenticator;
 import org.apache.sshd.server.session.ServerSession;
-import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.access.internal.AuditLog;
 import org.pinion.spi.part.Part;
 
 /** Authenticates connections, limits their number, and records each login or refusal in the audit log. Any thread. */

@@ -31,8 +31,8 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.Authenticator;
-import org.pinion.spi.access.BrowserSignIn;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.internal.BrowserSignIn;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
@@ -40,11 +40,11 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.http.AccessSettings.Authentication;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.HttpListening;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.start.internal.PendingStart;
 import org.pinion.toolkit.internal.PublicGateway;
 
 /** Serves the console beside the REST API, whenever and wherever that is there. */

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.AccessSettings;
-import org.pinion.spi.http.BrowserApi;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.BrowserApi;
 
 /**
  * The console at {@code /ui} of the REST API's address. Pages are for anyone: they hold nothing of the cluster, which they

@@ -21,19 +21,19 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.cluster.Versions;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.cluster.internal.Versions;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterSettings;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpListening;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.HttpListening;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.FreeSpace;
 
 /** What the console shows first, in one answer that asks no other peer, and how figures went. */

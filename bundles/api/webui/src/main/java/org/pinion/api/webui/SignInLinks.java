@@ -15,7 +15,7 @@ package org.pinion.api.webui;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.pinion.spi.access.BrowserSignIn;
+import org.pinion.spi.access.internal.BrowserSignIn;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Part;

@@ -24,7 +24,7 @@ import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.common.RecoverySecrets;
 import org.pinion.json.model.records.ImportedRecords;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.records.RecordText;
 
 /** The file with the cluster records that accompanies a pin set exported from a running peer. */

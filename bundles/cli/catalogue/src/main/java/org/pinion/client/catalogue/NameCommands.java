@@ -25,7 +25,7 @@ import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.client.command.Option;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** The commands of the group {@code names} that wait or use files. The peer contributes the others. */
 final class NameCommands {

@@ -26,7 +26,7 @@ import org.pinion.json.model.policy.PeerSetting;
 import org.pinion.json.model.policy.PeerSettingChange;
 import org.pinion.json.model.policy.PeerSettingChanges;
 import org.pinion.json.model.policy.PeerSettings;
-import org.pinion.spi.config.OwnSettings;
+import org.pinion.spi.config.internal.OwnSettings;
 
 /** The part of {@code config get}, {@code set} and {@code unset} that concerns single peers. */
 final class PeerSettingCommands {

@@ -32,7 +32,7 @@ import org.pinion.client.command.Option;
 import org.pinion.common.InputFiles;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.consensus.HistoryReport;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.NotRestored;
 

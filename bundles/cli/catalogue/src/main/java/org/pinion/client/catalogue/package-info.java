@@ -16,11 +16,9 @@
  * and what it does. {@link org.pinion.client.catalogue.Catalogue} lists them. A program runs one with its own {@link
  * org.pinion.client.catalogue.CommandRun}, and describes commands that only it has in the same way.
  */
-@Export
-@Version("1.9.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.client.catalogue;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.pinion.cli.ctl.Contexts.Context;
 import org.pinion.client.catalogue.json.JsonRows;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** Reads and writes the private file that holds the contexts. Its errors name the file and never quote it. */
 final class ContextFile {

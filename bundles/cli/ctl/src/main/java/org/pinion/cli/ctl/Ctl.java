@@ -40,7 +40,7 @@ import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.catalogue.Output;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 
 /** The whole program but for the process: words in, output and exit code out. */
 public final class Ctl {

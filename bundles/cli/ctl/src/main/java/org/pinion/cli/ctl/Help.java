@@ -24,7 +24,7 @@ import org.pinion.client.catalogue.HelpPage;
 import org.pinion.client.catalogue.Topics;
 import org.pinion.client.command.HelpText;
 import org.pinion.client.command.Option;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 
 /** Help texts; no line is longer than 120 columns. */
 final class Help {

@@ -24,7 +24,7 @@ import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ConfigFiles.Setting;
+import org.pinion.spi.config.internal.ConfigFiles.Setting;
 
 /** What {@code info} prints. */
 final class Info {

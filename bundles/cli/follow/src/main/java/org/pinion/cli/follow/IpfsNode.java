@@ -29,8 +29,8 @@ import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.ConfigFiles.Setting;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.config.internal.ConfigFiles.Setting;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 import org.pinion.spi.tls.SystemTrust;
 
 /**

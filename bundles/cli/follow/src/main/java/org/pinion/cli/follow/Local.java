@@ -14,7 +14,7 @@
 package org.pinion.cli.follow;
 
 import org.pinion.cli.launcher.CommandFailed;
-import org.pinion.spi.config.FollowerShare;
+import org.pinion.spi.config.internal.FollowerShare;
 
 /**
  * What a follower decides for its own machine; it stands in {@code local.json} of the peer's folder.

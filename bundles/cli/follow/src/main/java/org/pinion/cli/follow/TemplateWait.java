@@ -22,7 +22,7 @@ import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.Surroundings;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ConfigFiles.Setting;
+import org.pinion.spi.config.internal.ConfigFiles.Setting;
 
 /** Waits for a template that comes from IPFS: from the gateway of a Kubo that is still starting, or from the network. */
 final class TemplateWait {

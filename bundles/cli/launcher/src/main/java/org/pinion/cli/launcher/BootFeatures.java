@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.pinion.common.features.FeatureCatalog;
 import org.pinion.common.features.FeatureChoice;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * Makes Karaf run the features that the configuration chooses. The framework starts every bundle in its cache before Karaf could

@@ -19,8 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.pinion.spi.config.ConfigFiles;
-import org.pinion.spi.config.ConfigFiles.Reading;
+import org.pinion.spi.config.internal.ConfigFiles;
+import org.pinion.spi.config.internal.ConfigFiles.Reading;
 
 /** The peer of a folder, in this process. */
 public final class Daemon {

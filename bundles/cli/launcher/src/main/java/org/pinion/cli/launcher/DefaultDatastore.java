@@ -15,7 +15,7 @@ package org.pinion.cli.launcher;
 
 import java.util.ServiceLoader;
 import org.pinion.spi.datastore.DatastoreFactory;
-import org.pinion.spi.datastore.NativeEngine;
+import org.pinion.spi.datastore.internal.NativeEngine;
 
 /** Chooses the datastore of a new peer. */
 public final class DefaultDatastore {

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * Karaf's writable half inside a peer's folder: {@code DIR/pinion/karaf/{etc,data}} and {@code DIR/deploy}.

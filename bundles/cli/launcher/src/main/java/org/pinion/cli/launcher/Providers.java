@@ -15,7 +15,7 @@ package org.pinion.cli.launcher;
 
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
-import org.pinion.spi.config.ConfigFiles;
+import org.pinion.spi.config.internal.ConfigFiles;
 
 /** Finds providers on the plain class path. */
 public final class Providers {

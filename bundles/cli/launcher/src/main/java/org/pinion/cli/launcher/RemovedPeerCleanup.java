@@ -19,15 +19,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pinion.common.RemovedPeerFiles;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.config.internal.ConfigFiles.Store;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
-import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.state.OfflineState;
+import org.pinion.spi.datastore.internal.DurableFiles;
+import org.pinion.spi.state.internal.OfflineState;
 
 /**
  * Ends the erasure of a removed peer, whose datastore can be cleaned only while no daemon has it open. The caller holds the lock of the

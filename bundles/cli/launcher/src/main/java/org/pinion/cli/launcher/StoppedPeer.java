@@ -17,11 +17,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.config.ConfigFiles.Reading;
-import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.config.internal.ConfigFiles.Reading;
+import org.pinion.spi.config.internal.ConfigFiles.Store;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
-import org.pinion.spi.state.OfflineState;
+import org.pinion.spi.state.internal.OfflineState;
 
 /** The pin set of a peer that does not run. */
 public final class StoppedPeer {

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.KeySearch;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
 import org.pinion.spi.flow.Cursor;
 
 /** Copies the blocks, pins and records of a datastore into one of another engine. For one thread; blocks on the disks. */

@@ -22,10 +22,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.config.ConfigFiles.Store;
+import org.pinion.spi.config.internal.ConfigFiles.Store;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * Remembers where a peer last had its datastore, so that an unmounted disk is not taken for a new store, and a

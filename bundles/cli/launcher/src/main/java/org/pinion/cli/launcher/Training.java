@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Timer;
 import java.util.TimerTask;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.ConfigFiles.Listener;
+import org.pinion.spi.config.internal.ConfigFiles.Listener;
 
 /**
  * The run behind a daemon's class archive: the start script makes one in the background at the first use, with the virtual

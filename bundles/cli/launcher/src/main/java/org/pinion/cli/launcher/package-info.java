@@ -15,11 +15,9 @@
  * What the programs that run a peer have in common: command lines in the reference's form, the peer's folder and its lock,
  * Karaf, signals, the log before and after it, questions on the terminal, the peer's shell.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.cli.launcher;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.consensus.OfflineDag;
+import org.pinion.spi.consensus.internal.OfflineDag;
 import org.pinion.spi.datastore.Datastore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

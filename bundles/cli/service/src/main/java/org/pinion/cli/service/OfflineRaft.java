@@ -22,9 +22,9 @@ import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.consensus.common.RaftBackups;
 import org.pinion.consensus.common.RaftMemberMark;
-import org.pinion.spi.config.ConfigFiles.Setting;
+import org.pinion.spi.config.internal.ConfigFiles.Setting;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /** What {@code state cleanup} and {@code state import} do with the data folder of a stopped Raft peer. */
 final class OfflineRaft {

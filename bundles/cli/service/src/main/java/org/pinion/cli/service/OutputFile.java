@@ -23,7 +23,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.CommandFailed;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** The result of a command, written to {@code --file} or to standard output; a result that is cut short fails the command. */
 final class OutputFile {

@@ -16,7 +16,7 @@ package org.pinion.cli.service;
 import java.util.List;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
-import org.pinion.spi.config.Replication;
+import org.pinion.spi.config.internal.Replication;
 import org.pinion.spi.owner.OwnerMarks;
 
 /**

@@ -17,8 +17,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinFile;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinFile;
+import org.pinion.spi.state.internal.PinText;
 
 /** The pins of a file as text again, with changes and without the lines that were left out. Closing it closes the file. */
 final class PinLinesInput extends InputStream {

@@ -22,7 +22,7 @@ import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.NewStoreFlag;
 import org.pinion.cli.launcher.StoppedPeer;
 import org.pinion.consensus.common.RecordRows;
-import org.pinion.spi.datastore.Salvageable;
+import org.pinion.spi.datastore.internal.Salvageable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.pinion.cli.launcher.FolderLock;
 import org.pinion.cli.launcher.Providers;
-import org.pinion.spi.config.NodeSwitch;
+import org.pinion.spi.config.internal.NodeSwitch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;

@@ -18,7 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.pinion.cli.launcher.CommandFailed;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;

@@ -34,9 +34,9 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
-import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
 
 /** A peer whose service.json names another datastore keeps all its data. */
 @Tag("slow")

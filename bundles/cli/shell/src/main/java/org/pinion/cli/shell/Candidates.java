@@ -32,16 +32,16 @@ import org.pinion.client.catalogue.Source;
 import org.pinion.client.catalogue.WordCompleter;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
-import org.pinion.spi.cluster.Components;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.config.LiveConfig;
-import org.pinion.spi.config.SettingsCatalog;
-import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.cluster.internal.Components;
+import org.pinion.spi.config.internal.LiveConfig;
+import org.pinion.spi.config.internal.SettingsCatalog;
+import org.pinion.spi.endpoint.internal.EndpointRegistry;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
+import org.pinion.spi.state.internal.PinIndexes;
 
 /** Looks up the values that complete a word. Each result and the work for it are bounded; an unavailable service has no values. */
 final class Candidates implements WordCompleter.Values {

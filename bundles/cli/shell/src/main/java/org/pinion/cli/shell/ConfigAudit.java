@@ -16,9 +16,9 @@ package org.pinion.cli.shell;
 import java.io.IOException;
 import java.util.regex.Pattern;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.access.AuditLog;
-import org.pinion.spi.config.SettingsCatalog;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.access.internal.AuditLog;
+import org.pinion.spi.config.internal.SettingsCatalog;
 
 /** Records the shell's changes of the configuration in the audit log, without the values of secrets. */
 final class ConfigAudit {

@@ -26,10 +26,10 @@ import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.catalogue.Source;
 import org.pinion.client.command.Option;
-import org.pinion.spi.cluster.Components;
-import org.pinion.spi.config.ConfigReset;
-import org.pinion.spi.config.LiveConfig;
-import org.pinion.spi.consensus.ConsensusSwap;
+import org.pinion.spi.cluster.internal.Components;
+import org.pinion.spi.config.internal.ConfigReset;
+import org.pinion.spi.config.internal.LiveConfig;
+import org.pinion.spi.consensus.internal.ConsensusSwap;
 
 /** What the peer is made of, and how it is set. */
 final class ConfigCommands {

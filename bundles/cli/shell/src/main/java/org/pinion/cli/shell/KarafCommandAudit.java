@@ -32,8 +32,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.access.internal.AuditLog;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 

@@ -17,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.cluster.Components;
-import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.cluster.internal.Components;
+import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.events.EventLog;
 
 /** The services of the peer, looked up when a command needs them and given back when it ends. For one thread. */

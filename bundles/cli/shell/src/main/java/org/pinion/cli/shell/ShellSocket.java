@@ -42,7 +42,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.spi.endpoint.Endpoint;
-import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.endpoint.internal.EndpointRegistry;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;

@@ -44,20 +44,20 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.Adder;
-import org.pinion.spi.cluster.Bandwidth;
-import org.pinion.spi.cluster.Components;
 import org.pinion.spi.cluster.Health;
 import org.pinion.spi.cluster.PeerRemoval;
-import org.pinion.spi.cluster.Peers;
-import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.PinsetImport;
-import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.cluster.internal.Bandwidth;
+import org.pinion.spi.cluster.internal.Components;
+import org.pinion.spi.cluster.internal.Peers;
+import org.pinion.spi.cluster.internal.PinStatuses;
+import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.pintracker.PinReconciler;
+import org.pinion.spi.pintracker.internal.PinReconciler;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.records.RecordText;
-import org.pinion.spi.state.PinIndexes;
 import org.pinion.spi.state.PinQuery;
+import org.pinion.spi.state.internal.PinIndexes;
 
 class CommandsTest {
     private static final String ONE = "bafkqaaa";

@@ -52,7 +52,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.Adder;
-import org.pinion.spi.config.LiveConfig;
+import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCommand;

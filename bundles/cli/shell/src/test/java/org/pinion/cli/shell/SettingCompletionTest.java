@@ -19,9 +19,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.pinion.spi.config.LiveConfig;
-import org.pinion.spi.config.SettingDescription;
-import org.pinion.spi.config.SettingsCatalog;
+import org.pinion.spi.config.internal.LiveConfig;
+import org.pinion.spi.config.internal.SettingDescription;
+import org.pinion.spi.config.internal.SettingsCatalog;
 
 /** {@code cluster:config-set} completes sections, keys and values from the schemas of the bundles. */
 class SettingCompletionTest {

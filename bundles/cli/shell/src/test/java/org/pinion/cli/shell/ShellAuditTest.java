@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.AuditEntry;
-import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.internal.AuditEntry;
+import org.pinion.spi.access.internal.AuditLog;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.config.LiveConfig;
-import org.pinion.spi.config.SettingDescription;
-import org.pinion.spi.config.SettingsCatalog;
+import org.pinion.spi.config.internal.LiveConfig;
+import org.pinion.spi.config.internal.SettingDescription;
+import org.pinion.spi.config.internal.SettingsCatalog;
 
 /** What the shell's commands leave in the audit log. */
 class ShellAuditTest {

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Blocking HTTP/1.1 with trailers over any byte stream, for the Java client and the Kubo connector. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.common.http.wire;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -24,9 +24,9 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 /** Ends the {@link UnpinHolds.Hold#DEFERRED} holds after a catch-up, page by page. For the thread that writes the pin set. */
 public final class DeferredUnpins {

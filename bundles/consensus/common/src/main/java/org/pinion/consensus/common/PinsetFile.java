@@ -20,7 +20,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * The file format of Raft's snapshots and backups: all pins, sorted by CID. It is here because the offline commands write

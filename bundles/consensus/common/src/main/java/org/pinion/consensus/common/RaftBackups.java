@@ -23,10 +23,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * Raft's data folder and the numbered folders beside it: {@code raft.old.N} holds an earlier pin set, and {@code raft.orphan.N}

@@ -16,7 +16,7 @@ package org.pinion.consensus.common;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * The empty file that says that a peer has been in a Raft cluster with others, who may still have its pins. It lies beside service.json, so

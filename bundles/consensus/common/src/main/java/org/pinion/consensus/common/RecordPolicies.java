@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.json.model.records.ImportedRecords;
-import org.pinion.spi.consensus.TrustRecord;
-import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.toolkit.table.TablePolicies;
 import org.pinion.toolkit.table.TablePolicy;
-import org.pinion.toolkit.table.TableRestore;
+import org.pinion.toolkit.table.internal.TableRestore;
 
 /** Applies the {@linkplain TablePolicy policies of tables} to the records in a datastore. For one operation on one thread; blocks on the disk. */
 public final class RecordPolicies {

@@ -22,11 +22,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.config.SectionValues;
-import org.pinion.spi.consensus.TrustInForce;
-import org.pinion.spi.consensus.TrustRecord;
-import org.pinion.spi.consensus.TrustSource;
-import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.consensus.internal.TrustInForce;
+import org.pinion.spi.consensus.internal.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustSource;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** What consensus components share: who hears of changes and answers, and on whose time. */
-@Export
-@Version("1.7.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.consensus.common;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
-import org.pinion.spi.access.Users;
+import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;

@@ -36,7 +36,7 @@ import org.pinion.spi.Metric;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.monitor.MetricListener;
+import org.pinion.spi.monitor.internal.MetricListener;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.query.PeerNames;

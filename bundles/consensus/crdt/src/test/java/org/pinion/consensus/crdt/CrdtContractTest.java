@@ -24,7 +24,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.ConsensusContract;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** The CRDT does what every consensus does. */
 class CrdtContractTest extends ConsensusContract {

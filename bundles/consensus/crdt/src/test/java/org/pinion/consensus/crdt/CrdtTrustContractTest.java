@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.TrustListContract;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
-import org.pinion.spi.consensus.TrustSource;
+import org.pinion.spi.consensus.internal.TrustSource;
 
 class CrdtTrustContractTest extends TrustListContract {
     @TempDir

@@ -45,7 +45,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;

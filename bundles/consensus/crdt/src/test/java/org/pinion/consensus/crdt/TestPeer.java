@@ -42,9 +42,9 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 

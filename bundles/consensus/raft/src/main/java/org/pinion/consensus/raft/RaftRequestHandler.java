@@ -36,7 +36,7 @@ import org.pinion.consensus.raft.writes.LeaderRecordWrites;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Serves the requests of other peers to one {@link RaftNode}. Thread-safe; methods block on the disk. */
 final class RaftRequestHandler {

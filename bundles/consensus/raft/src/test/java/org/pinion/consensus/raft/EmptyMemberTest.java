@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.itests.testkit.Await;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.config.internal.JoinSettings;
 
 /** Elections with members that start from {@code init_peerset} without a log. */
 @Tag("slow")

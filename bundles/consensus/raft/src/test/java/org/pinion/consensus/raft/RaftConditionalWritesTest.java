@@ -26,9 +26,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.consensus.PinVersions;
-import org.pinion.spi.consensus.PinWrite;
-import org.pinion.spi.consensus.PinWrite.Intent;
+import org.pinion.spi.consensus.internal.PinVersions;
+import org.pinion.spi.consensus.internal.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite.Intent;
 import org.pinion.spi.exec.InlinePermit;
 
 class RaftConditionalWritesTest {

@@ -21,7 +21,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.ConsensusContract;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Raft does what every consensus does; the first peer of a test begins the cluster, others join it. */
 class RaftContractTest extends ConsensusContract {

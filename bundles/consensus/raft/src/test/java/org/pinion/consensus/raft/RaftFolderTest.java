@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.consensus.raft.log.SegmentScanner;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.health.Problem;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 /** Peers whose folders are old, lost or damaged. */
 @Tag("slow")

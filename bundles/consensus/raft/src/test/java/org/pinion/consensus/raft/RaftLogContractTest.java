@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.contract.ContractPeer;
 import org.pinion.itests.testkit.contract.ReplicatedLogContract;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 @Tag("slow")
 class RaftLogContractTest extends ReplicatedLogContract {

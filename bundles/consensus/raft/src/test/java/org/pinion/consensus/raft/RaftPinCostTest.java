@@ -26,7 +26,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pinion.spi.consensus.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite;
 
 /** Bounds the steps of a pin that a single client sends to the leader of three members. */
 @Tag("slow")

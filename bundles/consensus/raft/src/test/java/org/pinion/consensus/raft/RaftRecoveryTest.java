@@ -51,7 +51,7 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.health.Problem;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.state.ProtobufPinCodec;
 
 /** What a start does with a data folder that is damaged or does not match the datastore, and with a log that it replays. */

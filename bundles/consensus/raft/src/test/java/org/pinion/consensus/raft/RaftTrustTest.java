@@ -35,7 +35,7 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Folders;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 
 /** Real Raft peers whose {@code trusted_peers} is a list. */
 @Tag("slow")

@@ -25,7 +25,7 @@ import org.pinion.consensus.swap.SwapProtocol.Step;
 import org.pinion.consensus.swap.SwapState.Phase;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.consensus.ConsensusSwap.Progress;
+import org.pinion.spi.consensus.internal.ConsensusSwap.Progress;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.query.PeerOutcome;

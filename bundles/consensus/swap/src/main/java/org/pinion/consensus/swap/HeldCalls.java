@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.common.SwapGate;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.part.Parts;
 
 /** The {@link SwapGate}: it counts the calls that are in flight, queues those that arrive during a swap, and releases them in order. Thread-safe. */

@@ -23,7 +23,7 @@ import org.pinion.consensus.common.SwappableEngine;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.ConsensusSettings;
+import org.pinion.spi.config.internal.ConsensusSettings;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;

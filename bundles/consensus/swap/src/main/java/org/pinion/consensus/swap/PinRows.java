@@ -24,16 +24,16 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.internal.ConditionalConsensus;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
 
 /** The pin set for {@link PagedRows}. Each page that is read goes to the new engine's first state. For one thread. */
 final class PinRows implements PagedRows.Source {

@@ -22,17 +22,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.StoreMonitor;
 import org.pinion.spi.config.PeerFolder;
-import org.pinion.spi.datastore.ForwardingDatastore;
-import org.pinion.spi.datastore.FullDisk;
-import org.pinion.spi.datastore.RecoveredBlocks;
-import org.pinion.spi.datastore.ScrubbableStore;
-import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
+import org.pinion.spi.datastore.internal.FullDisk;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
+import org.pinion.spi.datastore.internal.ScrubbableStore;
+import org.pinion.spi.datastore.internal.StoreFaults;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.start.Restartable;
+import org.pinion.spi.health.internal.LastingProblem;
+import org.pinion.spi.start.internal.Restartable;
 
 /** The store of this peer, in {@code pinion/data/mvstore} of its folder, or in {@code mvstore} of one of its own. */
 final class MvDatastore extends ForwardingDatastore

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.pinion.spi.datastore.DatastoreFactory;
-import org.pinion.spi.datastore.Salvageable;
+import org.pinion.spi.datastore.internal.Salvageable;
 
 /** Opens the store on a plain class path. */
 public final class MvFactory implements DatastoreFactory, Salvageable {

@@ -27,13 +27,13 @@ import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.CorruptDataException;
-import org.pinion.spi.datastore.Salvage;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFolder;
-import org.pinion.spi.datastore.StoreFormat;
-import org.pinion.spi.datastore.SyncMark;
-import org.pinion.spi.datastore.SyncMark.Position;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.internal.Salvage;
+import org.pinion.spi.datastore.internal.StoreFolder;
+import org.pinion.spi.datastore.internal.StoreFormat;
+import org.pinion.spi.datastore.internal.SyncMark;
+import org.pinion.spi.datastore.internal.SyncMark.Position;
 
 /**
  * Checks a closed store without changing a byte, and salvages a damaged one. The engine itself opens an empty file as a new

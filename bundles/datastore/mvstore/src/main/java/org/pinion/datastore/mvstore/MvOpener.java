@@ -19,8 +19,8 @@ import java.nio.file.Path;
 import org.h2.mvstore.MVStoreException;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.StoreFolder;
-import org.pinion.spi.datastore.SyncMark;
+import org.pinion.spi.datastore.internal.StoreFolder;
+import org.pinion.spi.datastore.internal.SyncMark;
 
 /** Opens a store for writing once it has passed its {@link MvInspection}. */
 final class MvOpener {

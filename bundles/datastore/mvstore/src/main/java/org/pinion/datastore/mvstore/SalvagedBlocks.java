@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.pinion.spi.datastore.Column;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
 import org.pinion.spi.flow.Cursor;
 
 /** The blocks that a salvage has protected. MVStore recovers no others, so their number only falls while it is open. */

@@ -19,7 +19,7 @@ import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.RootReference;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.KeySearch;
+import org.pinion.spi.datastore.internal.KeySearch;
 
 /** A snapshot of a range of a {@link SpaceMap}, merged with its overlay. The arrays of its rows may be the engine's own. */
 final class SpaceScan {

@@ -30,10 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.contract.ScanResult;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.Salvageable;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.SyncMark;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.Salvageable;
+import org.pinion.spi.datastore.internal.SyncMark;
 
 class DamagedFileTest {
     @TempDir

@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
-import org.pinion.spi.datastore.CorruptDataException;
-import org.pinion.spi.datastore.StoreDisks;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.internal.StoreDisks;
 import org.pinion.spi.flow.Cursor;
 
 /** Reads blocks from segments and packs, and knows which of those files are missing or truncated. Thread-safe. */

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.FileLayer.Access;
-import org.pinion.spi.datastore.StoreFolder;
-import org.pinion.spi.datastore.SyncMark;
+import org.pinion.spi.datastore.internal.StoreFolder;
+import org.pinion.spi.datastore.internal.SyncMark;
 
 /**
  * Copies of the store as it was found with a corrupt write-ahead log, in {@code damaged-log-N} of its folder. Files that

@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.datastore.DiskSetting;
-import org.pinion.spi.datastore.DurableFiles;
-import org.pinion.spi.datastore.StoreFolder;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.DurableFiles;
+import org.pinion.spi.datastore.internal.StoreFolder;
 
 /**
  * The file {@code pinion-disk}, which distinguishes a data disk from its bare mount point and from the disks of other stores.

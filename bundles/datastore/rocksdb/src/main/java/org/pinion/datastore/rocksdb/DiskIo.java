@@ -27,9 +27,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.FreeSpace.Room;
-import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.datastore.internal.DurableFiles;
+import org.pinion.spi.datastore.internal.StoreFaults;
 
 /** The operations on the files of one disk. They use no channel, which an interrupt would close. Thread-safe. */
 final class DiskIo implements FileLayer {

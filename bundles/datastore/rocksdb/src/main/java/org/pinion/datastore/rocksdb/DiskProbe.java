@@ -24,8 +24,8 @@ import org.pinion.datastore.rocksdb.BlockDisk.Health;
 import org.pinion.datastore.rocksdb.BlockDisk.Role;
 import org.pinion.datastore.rocksdb.FileLayer.Access;
 import org.pinion.spi.datastore.FreeSpace;
-import org.pinion.spi.datastore.Salvageable;
-import org.pinion.spi.datastore.StoreDisks;
+import org.pinion.spi.datastore.internal.Salvageable;
+import org.pinion.spi.datastore.internal.StoreDisks;
 import org.pinion.spi.privacy.PrivacyMarks;
 
 /** Finds out what is in the folder of a data disk. Thread-safe; the probes of one folder take turns, and delay no other folder's. */

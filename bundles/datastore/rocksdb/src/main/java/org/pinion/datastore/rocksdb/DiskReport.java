@@ -17,12 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.datastore.RecoveredBlocks;
-import org.pinion.spi.datastore.StoreDisks.Disk;
-import org.pinion.spi.datastore.StoreDisks.State;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
+import org.pinion.spi.datastore.internal.StoreDisks.Disk;
+import org.pinion.spi.datastore.internal.StoreDisks.State;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.observations.Figure;
 
 /** The problems and metrics of the disks. Thread-safe. */

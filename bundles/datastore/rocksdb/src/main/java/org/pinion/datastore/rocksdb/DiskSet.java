@@ -34,10 +34,10 @@ import org.pinion.datastore.rocksdb.BlockDisk.Role;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.FreeSpace;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DiskSetting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -29,10 +29,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreDisks.Disk;
-import org.pinion.spi.datastore.StoreDisks.State;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.StoreDisks.Disk;
+import org.pinion.spi.datastore.internal.StoreDisks.State;
 
 /** Measures what each disk holds and has room for, and chooses the disk for a new segment. Thread-safe. */
 final class DiskUsage {

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.StoreDisks;
+import org.pinion.spi.datastore.internal.StoreDisks;
 import org.pinion.spi.privacy.PrivacyMarks;
 
 /** Indexes all blocks on the disks of a closed store that it does not know. A run that is interrupted keeps its progress. */

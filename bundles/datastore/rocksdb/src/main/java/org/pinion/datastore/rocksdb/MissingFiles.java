@@ -22,11 +22,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pinion.datastore.rocksdb.PackRows.Placed;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 
 /**

@@ -28,7 +28,7 @@ import org.pinion.datastore.rocksdb.FileLayer.Access;
 import org.pinion.datastore.rocksdb.SegmentFormat.Description;
 import org.pinion.datastore.rocksdb.SegmentFormat.Header;
 import org.pinion.datastore.rocksdb.SegmentWriter.Content;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
  * The file of a segment that is being appended to. It holds a descriptor only while it has unsynced bytes, so that an idle disk can be

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.pinion.spi.datastore.StoreFolder;
+import org.pinion.spi.datastore.internal.StoreFolder;
 
 /**
  * The folder {@code packs} of one disk. Segments are in subfolders of a thousand, as {@code 012/12345.seg}; packs of format 3

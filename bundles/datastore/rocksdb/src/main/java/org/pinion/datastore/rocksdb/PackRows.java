@@ -19,11 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 
 /** The rows that locate blocks, and those that format 3 has for its packs. See also {@link SegmentRows}. */

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.pinion.spi.datastore.DatastoreFactory;
-import org.pinion.spi.datastore.NativeEngine;
-import org.pinion.spi.datastore.Salvageable;
+import org.pinion.spi.datastore.internal.NativeEngine;
+import org.pinion.spi.datastore.internal.Salvageable;
 import org.rocksdb.util.Environment;
 
 /** Opens the store on a plain class path. */

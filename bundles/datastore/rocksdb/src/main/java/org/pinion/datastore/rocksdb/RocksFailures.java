@@ -17,10 +17,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.CorruptDataException;
-import org.pinion.spi.datastore.IoCause;
-import org.pinion.spi.datastore.Salvageable;
-import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.internal.IoCause;
+import org.pinion.spi.datastore.internal.Salvageable;
+import org.pinion.spi.datastore.internal.StoreFaults;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 

@@ -26,10 +26,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.StoreInspection.Fault;
 import org.pinion.datastore.rocksdb.StoreInspection.Kind;
-import org.pinion.spi.datastore.Salvage;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFolder;
-import org.pinion.spi.datastore.SyncMark;
+import org.pinion.spi.datastore.internal.Salvage;
+import org.pinion.spi.datastore.internal.StoreFolder;
+import org.pinion.spi.datastore.internal.SyncMark;
 import org.rocksdb.RocksDBException;
 
 /** Makes a damaged store open again, by the smallest step that will do. Segments and packs are never copied. */

@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.IoCause;
-import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.datastore.internal.IoCause;
+import org.pinion.spi.datastore.internal.StoreFaults;
 
 /**
  * Appends blocks to open segments, across syncs, and goes on to another disk when one is full or fails. An append only reaches the

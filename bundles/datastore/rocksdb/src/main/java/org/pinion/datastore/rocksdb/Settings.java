@@ -16,7 +16,7 @@ package org.pinion.datastore.rocksdb;
 import java.util.List;
 import java.util.Map;
 import org.pinion.spi.config.SectionValues;
-import org.pinion.spi.datastore.DiskSetting;
+import org.pinion.spi.datastore.internal.DiskSetting;
 
 /**
  * Bounds of the store. The section may carry the keys of any of the reference's engines: those are not ours and are

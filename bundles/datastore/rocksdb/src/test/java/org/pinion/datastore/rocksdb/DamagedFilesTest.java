@@ -37,11 +37,11 @@ import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.Salvageable;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFolder;
-import org.pinion.spi.datastore.SyncMark;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.Salvageable;
+import org.pinion.spi.datastore.internal.StoreFolder;
+import org.pinion.spi.datastore.internal.SyncMark;
 import org.pinion.spi.health.Problem;
 
 class DamagedFilesTest {

@@ -42,11 +42,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreDisks.Disk;
-import org.pinion.spi.datastore.StoreDisks.State;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.StoreDisks.Disk;
+import org.pinion.spi.datastore.internal.StoreDisks.State;
 
 @Tag("slow")
 class DataDisksTest {

@@ -31,7 +31,7 @@ import org.pinion.common.StoreMonitor;
 import org.pinion.exec.ExecutorsComponent;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
-import org.pinion.spi.datastore.StoreFolder;
+import org.pinion.spi.datastore.internal.StoreFolder;
 import org.pinion.spi.exec.Workers;
 
 /** The real data disks of a store behind their watchdogs, with faults at any call. It records what each fsync has made durable. */

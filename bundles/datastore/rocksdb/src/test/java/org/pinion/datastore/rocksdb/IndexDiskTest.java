@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
+import org.pinion.spi.datastore.internal.DiskSetting;
 
 /** The store's own folder is listed beside a data disk, as the first {@code disks add} leaves it. */
 @Tag("slow")

@@ -40,12 +40,12 @@ import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.contract.ScanResult;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
-import org.pinion.spi.datastore.Salvageable;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreDisks.State;
-import org.pinion.spi.datastore.StoreFormat;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.Salvageable;
+import org.pinion.spi.datastore.internal.StoreDisks.State;
+import org.pinion.spi.datastore.internal.StoreFormat;
 import org.pinion.spi.health.Problem;
 
 /** The disks have blocks that the index does not know. */

@@ -35,10 +35,10 @@ import org.pinion.itests.testkit.Children;
 import org.pinion.itests.testkit.PowerLoss;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.StoreFolder;
 
 /** Cuts the power while blocks are written, converted, compacted and drained between disks that fill, vanish and return. */
 @Tag("slow")

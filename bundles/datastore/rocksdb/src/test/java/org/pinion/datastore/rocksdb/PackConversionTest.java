@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFormat;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.StoreFormat;
 
 class PackConversionTest {
     private TestStore test;

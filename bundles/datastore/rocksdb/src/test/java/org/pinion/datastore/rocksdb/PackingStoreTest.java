@@ -42,8 +42,8 @@ import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFormat;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.StoreFormat;
 import org.pinion.spi.flow.Cursor;
 
 class PackingStoreTest {

@@ -43,8 +43,8 @@ import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.LimitedDisk;
 import org.pinion.itests.testkit.contract.ScanResult;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
-import org.pinion.spi.datastore.StoreDisks.State;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.StoreDisks.State;
 
 /** Bulk writes to four data disks, each with segments of 8 MiB. */
 class ParallelDisksTest {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.DiskSetting;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
 

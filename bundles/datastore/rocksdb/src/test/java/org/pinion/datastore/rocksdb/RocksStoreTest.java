@@ -42,8 +42,8 @@ import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.StoreFolder;
 import org.pinion.spi.flow.Cursor;
 
 class RocksStoreTest extends DatastoreContract {

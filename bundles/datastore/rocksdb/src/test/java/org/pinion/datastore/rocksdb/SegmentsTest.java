@@ -45,10 +45,10 @@ import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreFolder;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.StoreFolder;
 
 class SegmentsTest {
     private TestStore test;

@@ -45,12 +45,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreDisks;
-import org.pinion.spi.datastore.StoreFolder;
-import org.pinion.spi.datastore.SyncMark;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.StoreDisks;
+import org.pinion.spi.datastore.internal.StoreFolder;
+import org.pinion.spi.datastore.internal.SyncMark;
 import org.pinion.spi.privacy.PrivacyMarks;
 
 /**

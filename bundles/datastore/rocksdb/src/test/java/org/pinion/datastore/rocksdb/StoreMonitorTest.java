@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.common.StoreMonitor;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.spi.datastore.FreeSpace;
-import org.pinion.spi.datastore.StoreFaults;
+import org.pinion.spi.datastore.internal.StoreFaults;
 import org.pinion.spi.health.Problem;
 
 class StoreMonitorTest {

@@ -36,13 +36,13 @@ import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.contract.ScanResult;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DiskSetting;
-import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.StoreDisks;
-import org.pinion.spi.datastore.StoreFolder;
-import org.pinion.spi.datastore.StoreFormat;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.DurableFiles;
+import org.pinion.spi.datastore.internal.StoreDisks;
+import org.pinion.spi.datastore.internal.StoreFolder;
+import org.pinion.spi.datastore.internal.StoreFormat;
 
 /** A store in {@code index/rocksdb} of a folder, with disks beside it, whose background work the test runs itself. */
 final class TestStore implements AutoCloseable {

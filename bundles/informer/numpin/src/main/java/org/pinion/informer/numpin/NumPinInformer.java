@@ -28,7 +28,7 @@ import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.informer.Informer;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.PinCount;
+import org.pinion.spi.pintracker.internal.PinCount;
 
 /** Measures how many pins this peer's IPFS node holds, as its tracker counts them. */
 @Component(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.config.TestSection;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.informer.Informer.Reading;
-import org.pinion.spi.pintracker.PinCount;
+import org.pinion.spi.pintracker.internal.PinCount;
 
 class NumPinInformerTest {
     @Test

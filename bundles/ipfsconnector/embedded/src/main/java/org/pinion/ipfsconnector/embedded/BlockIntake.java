@@ -32,9 +32,9 @@ import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.exec.Reservation;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.informer.InformerTicks;
-import org.pinion.spi.ipfsconnector.BlockCounts;
-import org.pinion.spi.ipfsconnector.BlocksMadeHere;
+import org.pinion.spi.informer.internal.InformerTicks;
+import org.pinion.spi.ipfsconnector.internal.BlockCounts;
+import org.pinion.spi.ipfsconnector.internal.BlocksMadeHere;
 import org.pinion.spi.observations.Figure;
 
 /** Stores streams of blocks, each on a thread of its own, and counts them. Thread-safe. */

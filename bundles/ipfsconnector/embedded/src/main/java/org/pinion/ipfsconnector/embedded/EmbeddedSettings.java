@@ -23,10 +23,10 @@ import org.pinion.ipfsconnector.embedded.providing.ProvideRows;
 import org.pinion.ipfsconnector.embedded.routing.RoutingChoice;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.NetworkSecret;
-import org.pinion.spi.config.ByteSize;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.SectionValues;
+import org.pinion.spi.config.internal.ByteSize;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.part.Parts;
 
 /**

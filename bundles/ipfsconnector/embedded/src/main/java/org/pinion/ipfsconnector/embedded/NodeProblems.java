@@ -22,8 +22,8 @@ import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
 import org.pinion.ipfsconnector.embedded.providing.NodeRoutingService;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.internal.LastingProblem;
 
 /** Collects the problems of the node's parts. Thread-safe. */
 final class NodeProblems {

@@ -45,10 +45,10 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.informer.InformerTrigger;
-import org.pinion.spi.ipfsconnector.GarbageRun;
+import org.pinion.spi.informer.internal.InformerTrigger;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.ipfsconnector.internal.GarbageRun;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 
 class EmbeddedIpfsTest {

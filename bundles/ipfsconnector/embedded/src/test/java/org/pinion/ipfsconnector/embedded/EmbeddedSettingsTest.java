@@ -25,7 +25,7 @@ import org.pinion.ipfsconnector.embedded.providing.ProvideJobs;
 import org.pinion.ipfsconnector.embedded.providing.ProvideRows;
 import org.pinion.ipfsconnector.embedded.routing.RoutingChoice;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.ByteSize;
+import org.pinion.spi.config.internal.ByteSize;
 
 class EmbeddedSettingsTest {
     private static final String PEER = "12D3KooWBynerVFHXKFnHDpsR8MSxuiLKF6yCCoHxEm8UqpaTUXj";

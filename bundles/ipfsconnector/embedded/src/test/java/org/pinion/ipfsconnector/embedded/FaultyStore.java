@@ -22,10 +22,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
-import org.pinion.spi.datastore.CorruptDataException;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
 
 /** A datastore in memory whose rows can be corrupted, as the contract of {@link CorruptDataException} describes. */

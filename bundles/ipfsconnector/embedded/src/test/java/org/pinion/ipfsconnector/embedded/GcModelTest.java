@@ -45,8 +45,8 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
 

@@ -32,11 +32,11 @@ import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.itests.testkit.Await;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
 
 /** What the node goes on doing while a call to a data disk does not return. */

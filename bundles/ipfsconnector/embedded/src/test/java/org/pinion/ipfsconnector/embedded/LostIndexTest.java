@@ -32,7 +32,7 @@ import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.spi.capacity.KeptBytes;
 import org.pinion.spi.capacity.KeptBytesSource;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
-import org.pinion.spi.datastore.RecoveredBlocks;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
 
 /** The node on a real store whose index was rebuilt from its data disk. */
 class LostIndexTest {

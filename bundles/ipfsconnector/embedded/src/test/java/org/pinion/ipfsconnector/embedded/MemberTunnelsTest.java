@@ -46,9 +46,9 @@ import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostFactory;
 import org.pinion.libp2p.api.HostSettings;
-import org.pinion.spi.config.ClusterConfig;
 import org.pinion.spi.config.Secrets;
-import org.pinion.spi.ipfsconnector.MemberLinks.Member;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.ipfsconnector.internal.MemberLinks.Member;
 
 /** Real nodes beside real cluster hosts. A node that is introduced without addresses can be reached only through its peer. */
 class MemberTunnelsTest {

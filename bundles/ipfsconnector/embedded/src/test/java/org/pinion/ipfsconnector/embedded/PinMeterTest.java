@@ -42,8 +42,8 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.toolkit.guard.Guard;
 

@@ -32,7 +32,7 @@ import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.LocalPins;
 

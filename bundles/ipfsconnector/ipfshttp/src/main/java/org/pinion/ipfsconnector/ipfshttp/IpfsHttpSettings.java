@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.SectionValues;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 
 /**
  * The section {@code ipfs_connector.ipfshttp}. Zero timeouts mean no limit.

@@ -30,8 +30,8 @@ import org.pinion.common.http.wire.ConnectionPool;
 import org.pinion.common.http.wire.HttpConnection;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.cluster.Versions;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.cluster.internal.Versions;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -31,7 +31,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.http.wire.Link;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

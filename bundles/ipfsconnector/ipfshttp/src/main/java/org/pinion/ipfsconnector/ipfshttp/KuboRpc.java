@@ -32,7 +32,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 import org.pinion.spi.observations.OperationListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

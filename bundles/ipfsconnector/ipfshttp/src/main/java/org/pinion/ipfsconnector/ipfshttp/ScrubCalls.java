@@ -27,8 +27,8 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.ipfsconnector.IpfsScrub;
-import org.pinion.spi.ipfsconnector.StoredBlock;
+import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
+import org.pinion.spi.ipfsconnector.internal.StoredBlock;
 
 /**
  * Verifies and repairs Kubo's blocks for the scrub. A repair only ever writes a good copy over a damaged block. It does not

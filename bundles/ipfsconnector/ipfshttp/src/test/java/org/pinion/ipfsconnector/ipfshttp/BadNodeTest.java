@@ -55,7 +55,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.informer.InformerTrigger;
+import org.pinion.spi.informer.internal.InformerTrigger;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 

@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pinion.config.TestSection;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 
 class IpfsHttpSettingsTest {
     @Test

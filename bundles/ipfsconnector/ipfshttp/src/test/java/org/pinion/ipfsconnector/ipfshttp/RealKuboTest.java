@@ -56,7 +56,7 @@ import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector.IpfsPin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.ipfsconnector.RpcEndpoint;
+import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 import org.pinion.toolkit.guard.Guard;
 
 /** What the other tests have {@link RecordedKubo} answer is what Kubo answers. */

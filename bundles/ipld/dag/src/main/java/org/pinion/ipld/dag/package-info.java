@@ -16,7 +16,7 @@
  * Malformed bytes are an {@link java.lang.IllegalArgumentException} that says what is wrong.
  */
 @Export
-@Version("1.4.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.ipld.dag;
 

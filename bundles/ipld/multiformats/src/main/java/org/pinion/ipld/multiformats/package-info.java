@@ -17,7 +17,7 @@
  * {@link IllegalArgumentException} that names it. Arrays are copied on the way in and on the way out.
  */
 @Export
-@Version("1.2.0")
+@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.ipld.multiformats;
 

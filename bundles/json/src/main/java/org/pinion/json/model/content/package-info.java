@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The documents of the routes under {@code /content}. */
-@Export
-@Version("1.4.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.json.model.content;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

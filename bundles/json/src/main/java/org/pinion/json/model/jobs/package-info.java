@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The responses of the routes for background jobs. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.json.model.jobs;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

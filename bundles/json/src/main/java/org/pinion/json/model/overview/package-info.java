@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The documents of {@code GET /overview} and {@code GET /urls}. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.json.model.overview;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

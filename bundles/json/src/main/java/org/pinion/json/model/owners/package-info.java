@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The responses of the routes for the owners of a pin. */
-@Export
-@Version("1.0.1")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.json.model.owners;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The documents of remote access. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.json.model.remote;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The responses of the routes for the sizes of pins and the space of peers. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.json.model.sizes;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -19,11 +19,9 @@
  * block; use the blocking adapters ({@link org.pinion.libp2p.api.StreamInput}, {@link
  * org.pinion.libp2p.api.StreamOutput}) on worker threads only.
  */
-@Export
-@Version("1.15.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.libp2p.api;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Netty's binding of BoringSSL as a bundle, and the loading of its native library there. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.libp2p.boringssl;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

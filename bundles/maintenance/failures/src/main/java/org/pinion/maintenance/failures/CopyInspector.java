@@ -28,9 +28,9 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.ipfsconnector.IpfsScrub;
+import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
 import org.pinion.toolkit.query.Query;
 
 /**

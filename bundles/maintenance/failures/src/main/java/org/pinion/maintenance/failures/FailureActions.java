@@ -24,7 +24,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.failures.CopyInspector.Copy;
 import org.pinion.maintenance.failures.SurveyedPin.PeerFailure;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.rpc.RpcMethods;
 
 /** Retries and drops failed pins. Each method blocks, returns what it did, and throws if it did not. Thread-safe. */

@@ -35,9 +35,9 @@ import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.EndpointProvider;
-import org.pinion.spi.endpoint.HttpStatusException;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.flow.Cursor;
 
 /** The routes and commands for failed pins. All responses are streamed. */

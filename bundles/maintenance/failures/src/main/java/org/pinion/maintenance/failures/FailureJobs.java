@@ -25,11 +25,11 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.pintracker.internal.StatusListener;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.KeyQueue;
 
 /**
  * Deletes the recorded failures of pins that have settled. One job follows the tracker, and one finds the pins that settled while this

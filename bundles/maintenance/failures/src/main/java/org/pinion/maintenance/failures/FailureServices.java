@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.cluster.PinStatuses;
 import org.pinion.spi.cluster.Pinset;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
@@ -30,7 +30,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.rpc.RpcClient;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.query.Queries;
 
 /** The services that this bundle uses. Each may be absent for a while. */

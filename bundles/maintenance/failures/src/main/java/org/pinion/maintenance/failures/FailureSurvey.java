@@ -45,7 +45,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.rpc.RpcMethods;
 import org.pinion.toolkit.query.PeerOutcome;

@@ -32,9 +32,9 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.PinFailurePolicy;
-import org.pinion.spi.pintracker.StatusListener;
-import org.pinion.toolkit.job.DormantListener;
+import org.pinion.spi.pintracker.internal.PinFailurePolicy;
+import org.pinion.spi.pintracker.internal.StatusListener;
+import org.pinion.toolkit.job.internal.DormantListener;
 
 /** Applies the deadlines of this peer's failed pins, and serves the commands for those of the whole cluster. */
 @Component(

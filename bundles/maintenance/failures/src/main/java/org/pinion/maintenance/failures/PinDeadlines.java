@@ -24,7 +24,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.pintracker.PinErrors;
-import org.pinion.spi.pintracker.PinFailurePolicy;
+import org.pinion.spi.pintracker.internal.PinFailurePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -36,8 +36,8 @@ import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.pintracker.PinErrors;
-import org.pinion.spi.pintracker.PinFailurePolicy;
-import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.pintracker.internal.PinFailurePolicy;
+import org.pinion.spi.pintracker.internal.StatusListener;
 
 class PinDeadlinesTest {
     private static final String ERROR = "no block was received (pin_timeout)";

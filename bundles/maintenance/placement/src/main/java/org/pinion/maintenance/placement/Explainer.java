@@ -33,7 +33,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.allocator.Allocator;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.cluster.Pinset;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;

@@ -41,7 +41,7 @@ import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
@@ -49,8 +49,8 @@ import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.toolkit.job.GroupScans;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.GroupScans;
+import org.pinion.toolkit.job.internal.Scan;
 
 /** The routes and commands {@code explain}, {@code placement} and {@code placement violations}. */
 final class PlacementEndpoints implements EndpointProvider {

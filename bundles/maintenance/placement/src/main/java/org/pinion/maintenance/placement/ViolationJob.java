@@ -31,9 +31,9 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
@@ -43,13 +43,13 @@ import org.pinion.spi.placement.MoveSource;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.placement.ReplicaController;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinState;
-import org.pinion.toolkit.job.GroupScans;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.GroupScans;
 
 /**
  * Counts the pins that break their rules, and proposes moves for those that are spread unevenly. It has no timer: a request for

@@ -43,8 +43,8 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinState;
 
 /** Peers p1 (eu, ssd), p2 (eu, hdd), p3 (us, ssd), p4 without a region, and p5, which has reported no tags. */
 final class TaggedCluster implements Monitor, PeerNames, PinState, PlacementView {

@@ -22,7 +22,7 @@ import org.pinion.maintenance.rebalance.run.Rebalance.State;
 import org.pinion.maintenance.rebalance.run.RebalanceService;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.flow.Cursor;
 
 /** Streams the status of a rebalance until it ends, and fails unless it ends as done. Reading blocks. */

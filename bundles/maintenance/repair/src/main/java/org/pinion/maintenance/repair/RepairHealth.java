@@ -22,8 +22,8 @@ import org.pinion.maintenance.repair.control.ControllerStatus;
 import org.pinion.maintenance.repair.control.RepairJobs;
 import org.pinion.maintenance.repair.control.StatusDocuments;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.observations.Figure;
 import org.pinion.toolkit.text.ReportTexts;
 

@@ -27,8 +27,8 @@ import org.pinion.maintenance.scrub.ResumableWalk.Step;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.ipfsconnector.IpfsScrub;
-import org.pinion.spi.ipfsconnector.StoredBlock;
+import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
+import org.pinion.spi.ipfsconnector.internal.StoredBlock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -28,7 +28,7 @@ import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.datastore.CorruptDataException;
-import org.pinion.spi.datastore.ScrubbableStore;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.internal.ScrubbableStore;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.job.JobRun;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

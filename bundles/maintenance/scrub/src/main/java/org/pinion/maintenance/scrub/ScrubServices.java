@@ -25,11 +25,11 @@ import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
-import org.pinion.spi.ipfsconnector.IpfsScrub;
+import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.query.Queries;
 
 /** The services that the scrub uses. Each may be absent for a while. */

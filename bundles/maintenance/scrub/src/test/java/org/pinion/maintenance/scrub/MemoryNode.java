@@ -29,8 +29,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.ipfsconnector.IpfsScrub;
-import org.pinion.spi.ipfsconnector.StoredBlock;
+import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
+import org.pinion.spi.ipfsconnector.internal.StoredBlock;
 
 /** An IPFS node in memory whose blocks a test can damage. */
 final class MemoryNode implements IpfsConnector, IpfsScrub {

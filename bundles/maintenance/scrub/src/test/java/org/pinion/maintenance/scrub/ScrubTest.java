@@ -39,17 +39,17 @@ import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.ForwardingDatastore;
-import org.pinion.spi.datastore.ScrubbableStore;
+import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
+import org.pinion.spi.datastore.internal.ScrubbableStore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.query.PeerQueries;
 import org.pinion.spi.query.QueryHandler;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** The scrub of one peer, with a second peer that has good copies. */
 class ScrubTest {

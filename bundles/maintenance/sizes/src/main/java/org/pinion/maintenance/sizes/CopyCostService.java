@@ -35,7 +35,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.internal.PinIndexes;
 import org.pinion.toolkit.internal.BlockSample;
 import org.pinion.toolkit.internal.CopyCosts;
 import org.pinion.toolkit.internal.VersionedName;

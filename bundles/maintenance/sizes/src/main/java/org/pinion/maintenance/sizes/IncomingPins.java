@@ -33,7 +33,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 import org.slf4j.Logger;

@@ -22,8 +22,8 @@ import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.KeyQueue;
 
 /** Measures pins one at a time, and at most a fifth of the time. The caller offers every pin again until it has a size. Any thread. */
 final class MeasurementJob {

@@ -28,12 +28,12 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.PinMeter;
-import org.pinion.spi.cluster.PinStatuses;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** The ways to find the size of a pin that no peer knows. They block, and return nothing if it is too early or too late. */
 final class Measurements {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Reads the pin set and the saved sizes side by side, in the order of the CIDs. For one thread. */
 final class PinsWithSizes implements Cursor<PinsWithSizes.Pair> {

@@ -36,7 +36,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.TrustPolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
-import org.pinion.spi.ipfsconnector.IpfsScrub;
+import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;

@@ -31,19 +31,19 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.datastore.ColumnCodec;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.PinFeed;
+import org.pinion.toolkit.job.internal.PinFeed;
 
 /**
  * Keeps the rows of {@link SizeStore} and their {@link UsageTotals} in step with the pin set. Rows, totals and the position in the log of

@@ -39,14 +39,14 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.TrashRetention;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.PinFeed;
+import org.pinion.toolkit.job.internal.PinFeed;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**

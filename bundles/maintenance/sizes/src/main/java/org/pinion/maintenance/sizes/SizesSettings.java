@@ -15,8 +15,8 @@ package org.pinion.maintenance.sizes;
 
 import java.util.Map;
 import org.pinion.spi.capacity.SizeLimit;
-import org.pinion.spi.config.ByteSize;
 import org.pinion.spi.config.SectionValues;
+import org.pinion.spi.config.internal.ByteSize;
 
 /**
  * The section {@code maintenance.sizes}.

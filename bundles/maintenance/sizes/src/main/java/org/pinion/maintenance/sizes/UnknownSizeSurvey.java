@@ -21,7 +21,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 
 /**
  * A pass over the index of pins without an exact size. It runs after the start, and again only

@@ -26,7 +26,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * Adds up the sizes of pins: from the counters if they have the answer, and otherwise in one pass over the pin set.

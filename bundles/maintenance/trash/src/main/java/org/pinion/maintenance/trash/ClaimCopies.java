@@ -24,7 +24,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.internal.NewContent;
 

@@ -35,7 +35,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashProtocol.Released;
 import org.pinion.toolkit.query.PeerOutcome;

@@ -35,14 +35,14 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.UnpinRetention;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
-import org.pinion.spi.state.RemovedPins;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.spi.state.internal.RemovedPins;
 import org.pinion.toolkit.internal.TrashAnchor;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashRetention;
-import org.pinion.toolkit.table.PolicyGate;
+import org.pinion.toolkit.table.internal.PolicyGate;
 
 /**
  * This peer's trash: turns the journal of removed pins into entries, and tells the tracker which copies to keep. Any thread;

@@ -27,8 +27,8 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
-import org.pinion.spi.state.PinState;
-import org.pinion.spi.state.PinText;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.spi.state.internal.PinText;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**

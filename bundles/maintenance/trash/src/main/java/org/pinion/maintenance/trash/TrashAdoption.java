@@ -33,7 +33,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.pintracker.UnpinnedCopies;
+import org.pinion.spi.pintracker.internal.UnpinnedCopies;
 import org.pinion.toolkit.internal.TrashAnchor;
 import org.pinion.toolkit.internal.TrashProtocol;
 

@@ -34,12 +34,12 @@ import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.UnpinRetention;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.toolkit.internal.RetainedContent;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashRetention;
 import org.pinion.toolkit.query.Queries;
-import org.pinion.toolkit.table.PolicyGate;
+import org.pinion.toolkit.table.internal.PolicyGate;
 
 /** Assembles the trash and registers its services. */
 @Component(

@@ -31,7 +31,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.query.PeerOutcome;
 import org.pinion.toolkit.query.Queries;

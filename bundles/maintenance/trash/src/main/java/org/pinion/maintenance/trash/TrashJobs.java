@@ -22,18 +22,18 @@ import java.util.concurrent.CompletionStage;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
-import org.pinion.toolkit.job.DormantListener;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.DormantListener;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** The jobs of the trash: one records unpins, one indexes the entries of an earlier release, and one expires entries. Any thread. */

@@ -33,7 +33,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.internal.ClaimHistory;

@@ -39,9 +39,9 @@ import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.RemovedPins;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.RemovedPins;
+import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.text.ReportTexts;
 

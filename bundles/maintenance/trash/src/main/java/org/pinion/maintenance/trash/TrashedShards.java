@@ -21,7 +21,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Finds the parts of sharded pins in the trash. For one thread at a time; blocks. */
 record TrashedShards(ClusterTrash cluster, PinState state, NodeCopies copies) {

@@ -27,13 +27,13 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.access.ByteQuotas;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.ByteQuotas;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.UserTrash;
 

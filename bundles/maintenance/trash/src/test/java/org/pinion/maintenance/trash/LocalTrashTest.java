@@ -39,16 +39,16 @@ import org.pinion.spi.RepoStat;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.capacity.ReclaimableContent;
-import org.pinion.spi.config.PolicySettings;
+import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.pintracker.UnpinRetention;
-import org.pinion.spi.state.PinState;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.state.JsonOfflineState;
 
 /** When a peer's IPFS node keeps unpinned content, and when it stops doing so. */

@@ -43,9 +43,9 @@ import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.ReplicaCheck;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 

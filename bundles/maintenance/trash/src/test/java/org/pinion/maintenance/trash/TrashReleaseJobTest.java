@@ -34,9 +34,9 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.pintracker.UnpinnedCopies;
+import org.pinion.spi.pintracker.internal.UnpinnedCopies;
 import org.pinion.toolkit.internal.TrashProtocol.Released;
-import org.pinion.toolkit.table.PolicyGate;
+import org.pinion.toolkit.table.internal.PolicyGate;
 
 /** Releases that the tracker confirms when the test says so. */
 class TrashReleaseJobTest {

@@ -42,7 +42,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.informer.InformerTrigger;
+import org.pinion.spi.informer.internal.InformerTrigger;
 
 class PubsubMonitorTest {
     private static final PeerId SELF = peer(1);

@@ -26,7 +26,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinIndexes;
+import org.pinion.spi.state.internal.PinIndexes;
 import org.pinion.toolkit.internal.OperatorPins;
 import org.pinion.toolkit.internal.UserPins;
 

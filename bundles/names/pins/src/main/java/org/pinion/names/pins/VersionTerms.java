@@ -22,7 +22,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.PlacementRules;

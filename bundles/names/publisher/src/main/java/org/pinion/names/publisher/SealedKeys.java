@@ -16,7 +16,7 @@ package org.pinion.names.publisher;
 import org.pinion.names.common.store.NameStore;
 import org.pinion.names.publisher.keys.RecordSigner;
 import org.pinion.names.publisher.store.SiteNamespace;
-import org.pinion.spi.access.SealedValues;
+import org.pinion.spi.access.internal.SealedValues;
 
 /** Seals the keys of the names again for a rotation of the recovery secret. Any thread. */
 record SealedKeys(NameStore store, RecordSigner signer) implements SealedValues {

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

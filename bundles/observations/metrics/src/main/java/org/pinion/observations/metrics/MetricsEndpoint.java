@@ -28,7 +28,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.exec.internal.Workloads;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
@@ -37,7 +37,7 @@ import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.LocalPrivacy;
-import org.pinion.spi.start.PendingStart;
+import org.pinion.spi.start.internal.PendingStart;
 
 /**
  * Counts what this peer does and shows it to Prometheus, at an address of its own. While {@code enable_stats} is off nothing

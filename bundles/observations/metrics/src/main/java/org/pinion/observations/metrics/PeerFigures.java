@@ -23,20 +23,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.pinion.spi.RepoStat;
-import org.pinion.spi.cluster.Bandwidth;
 import org.pinion.spi.cluster.Health;
+import org.pinion.spi.cluster.internal.Bandwidth;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.exec.Workload;
-import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.exec.internal.Workload;
+import org.pinion.spi.exec.internal.Workloads;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.PinCount;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.pintracker.internal.PinCount;
+import org.pinion.spi.state.internal.PinState;
 
 /** What the parts of this peer tell anybody who asks. A part that is away has no figures at that time. */
 final class PeerFigures implements FigureSource {

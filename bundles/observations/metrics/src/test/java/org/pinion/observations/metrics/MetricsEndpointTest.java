@@ -37,7 +37,7 @@ import org.pinion.itests.testkit.fakes.Stubs;
 import org.pinion.itests.testkit.fakes.TestFolder;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
-import org.pinion.spi.exec.Workload;
+import org.pinion.spi.exec.internal.Workload;
 import org.pinion.spi.http.AccessSettings.Authentication;
 import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.observations.Figure;
@@ -45,7 +45,7 @@ import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.observations.Operation;
 import org.pinion.spi.observations.OperationListener;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.PinCount;
+import org.pinion.spi.pintracker.internal.PinCount;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
 

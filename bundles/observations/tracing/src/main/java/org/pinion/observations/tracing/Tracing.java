@@ -30,7 +30,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.pinion.common.http.EnvironmentProxies;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.exec.Executors;

@@ -17,7 +17,7 @@ import java.util.BitSet;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 /**
  * A Bloom filter of CIDs, of 16 MiB at most. It wrongly contains a few CIDs in a million up to four million entries, and two in a

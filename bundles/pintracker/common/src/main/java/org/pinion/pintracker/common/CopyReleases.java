@@ -27,7 +27,7 @@ import org.pinion.pintracker.common.queue.OperationTable;
 import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.pintracker.UnpinnedCopies;
+import org.pinion.spi.pintracker.internal.UnpinnedCopies;
 import org.pinion.toolkit.internal.TrashAnchor;
 
 /** Carries out {@link UnpinnedCopies#release}: queues the unpins and reports when they have ended. Owned by the tracker's lane. */

@@ -31,7 +31,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.ipfsnode.NodePinIndex;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * Reconciles the rows with a node that keeps a digest of its pins, without listing them. Unfinished pins are compared one by one, so

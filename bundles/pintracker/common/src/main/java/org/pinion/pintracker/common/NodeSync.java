@@ -21,7 +21,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -35,7 +35,7 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinErrors;
-import org.pinion.spi.pintracker.PinFailurePolicy;
+import org.pinion.spi.pintracker.internal.PinFailurePolicy;
 
 /** Queues pin operations, records their results, and counts them. Runs in the tracker's lane, unless noted. */
 final class PinRunner {

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.datastore.CorruptDataException;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -24,7 +24,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.queue.OperationTable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Queues the deferred pins of a user who has room again, from that user's part of the index. Owned by the tracker's lane. */
 final class QueueRefill {

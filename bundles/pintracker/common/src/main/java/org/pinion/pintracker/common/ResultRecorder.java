@@ -19,7 +19,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.queue.OperationTable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.pintracker.StatusListener;
+import org.pinion.spi.pintracker.internal.StatusListener;
 import org.slf4j.Logger;
 
 /**

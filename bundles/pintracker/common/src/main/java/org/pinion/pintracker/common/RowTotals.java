@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsnode.NodePinIndex;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 /** The number of rows in each phase, and a digest of the pinned ones. Not thread-safe; an instance is not changed once it is shared. */
 final class RowTotals {

@@ -31,10 +31,10 @@ import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.ipfsconnector.UnavailableCopies;
+import org.pinion.spi.ipfsconnector.internal.UnavailableCopies;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.placement.CopyState;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * Computes the statuses of CIDs from the pin set, the rows and the operations, and checks them with the IPFS node on

@@ -31,7 +31,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinErrors;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 /** Decides whether a CID may be unpinned now, and runs the unpins on the IPFS node. In the tracker's lane. */
 final class Unpinner {

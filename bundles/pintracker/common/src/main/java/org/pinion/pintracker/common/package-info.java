@@ -17,11 +17,9 @@
  * <p>This package also owns the code that reads or writes rows: the engine, statuses, unpinning and reconciliation with
  * the IPFS node. The sub-packages are not exported and do not depend on this package.
  */
-@Export
-@Version("3.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.pintracker.common;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -37,7 +37,7 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
-import org.pinion.spi.ipfsconnector.SpaceRefusals;
+import org.pinion.spi.ipfsconnector.internal.SpaceRefusals;
 import org.pinion.spi.pintracker.PinErrors;
 
 /** A pin that finds no room says so, even when nothing can be written down any more. */

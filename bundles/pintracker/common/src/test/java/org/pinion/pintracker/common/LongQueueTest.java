@@ -31,8 +31,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
 
 /** Of millions that wait few are in memory, and none is forgotten. */

@@ -26,7 +26,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.pintracker.PinErrors;
-import org.pinion.spi.pintracker.PinFailurePolicy;
+import org.pinion.spi.pintracker.internal.PinFailurePolicy;
 
 class PinFailurePolicyTest {
     private final TrackerWorld world = new TrackerWorld();

@@ -39,8 +39,8 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.pintracker.ReplicaCheck;
-import org.pinion.spi.pintracker.UnpinRetention;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 /** A peer that loses an allocation keeps its copy until the new holders have theirs. */
 class RetentionTest {

@@ -39,14 +39,14 @@ import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsnode.NodePinIndex;
 import org.pinion.spi.owner.OwnerMarks;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 
 /** The tracker's work follows the changes and the unfinished pins, and not the size of the pin set. */
 class UnfinishedPinsTest {

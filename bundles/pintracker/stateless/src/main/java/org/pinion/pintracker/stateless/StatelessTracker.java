@@ -35,9 +35,9 @@ import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.observations.FigureSource;
-import org.pinion.spi.pintracker.PinCount;
-import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.internal.PinCount;
+import org.pinion.spi.pintracker.internal.PinReconciler;
 
 /**
  * Pins on this peer's IPFS node what the pin set allocates to it, and unpins the rest. It stores only the results of

@@ -29,8 +29,8 @@ import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
-import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.internal.PinReconciler;
 
 class StatelessTrackerTest extends PinTrackerContract {
     @Override

@@ -39,7 +39,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** What every consensus component does with pins, whatever way it agrees. */
 public abstract class ConsensusContract {

@@ -47,9 +47,9 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
-import org.pinion.spi.pintracker.PinCount;
-import org.pinion.spi.pintracker.PinReconciler;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.pintracker.internal.PinCount;
+import org.pinion.spi.pintracker.internal.PinReconciler;
 
 /** What every pin tracker does. Time and tasks move only when the test says so. */
 public abstract class PinTrackerContract {

@@ -34,19 +34,19 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.consensus.ConditionalConsensus;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
-import org.pinion.spi.consensus.PinWrite;
-import org.pinion.spi.consensus.TrustInForce;
-import org.pinion.spi.consensus.TrustSource;
+import org.pinion.spi.consensus.internal.ConditionalConsensus;
+import org.pinion.spi.consensus.internal.PinWrite;
+import org.pinion.spi.consensus.internal.TrustInForce;
+import org.pinion.spi.consensus.internal.TrustSource;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
 import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.records.RecordReader;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** What a consensus with one ordered log does beyond that, as Raft and its stand-in in the simulator do. */
 public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {

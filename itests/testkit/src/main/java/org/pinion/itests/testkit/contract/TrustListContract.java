@@ -20,8 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
-import org.pinion.spi.consensus.TrustInForce;
-import org.pinion.spi.consensus.TrustSource;
+import org.pinion.spi.consensus.internal.TrustInForce;
+import org.pinion.spi.consensus.internal.TrustSource;
 
 /** How a consensus with a list of trusted peers states its trust. */
 public abstract class TrustListContract {

@@ -13,10 +13,8 @@
  */
 /** What every implementation of a contract does, as tests that the implementation's own test extends. */
 @Export
-@Version("1.1.0")
 @NullMarked
 package org.pinion.itests.testkit.contract;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -33,10 +33,10 @@ import org.pinion.spi.exec.Call;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.exec.ThreadClock;
 import org.pinion.spi.exec.Workers;
-import org.pinion.spi.exec.Workload;
-import org.pinion.spi.exec.Workloads;
+import org.pinion.spi.exec.internal.ThreadClock;
+import org.pinion.spi.exec.internal.Workload;
+import org.pinion.spi.exec.internal.Workloads;
 
 /** Time and tasks that move only when the test says so; everything runs in the test's thread. */
 public final class ManualExecutors implements Executors, Workloads {

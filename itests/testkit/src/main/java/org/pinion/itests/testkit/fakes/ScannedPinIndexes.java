@@ -30,9 +30,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinState;
 
 /** The change log and the groups of a fake pin set, found by reading all of it at every call. */
 public class ScannedPinIndexes implements PinChanges, PinGroups {

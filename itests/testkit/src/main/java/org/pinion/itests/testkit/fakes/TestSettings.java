@@ -16,7 +16,7 @@ package org.pinion.itests.testkit.fakes;
 import java.time.Duration;
 import java.util.List;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.ClusterSettings;
+import org.pinion.spi.config.internal.ClusterSettings;
 
 /** Settings for components that run without a service.json. */
 public final class TestSettings {

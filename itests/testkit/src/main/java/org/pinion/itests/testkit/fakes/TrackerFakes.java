@@ -46,7 +46,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.PinProgress;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 
 /** Small stand-ins for what a tracker works with. */
 public final class TrackerFakes {

@@ -22,10 +22,10 @@ import org.pinion.spi.config.Secrets;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.pintracker.ReplicaCheck;
-import org.pinion.spi.pintracker.StatusListener;
-import org.pinion.spi.state.PinChanges;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.pintracker.internal.StatusListener;
+import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.spi.state.internal.PinState;
 
 /** Everything that a pin tracker works with. */
 public final class TrackerWorld {

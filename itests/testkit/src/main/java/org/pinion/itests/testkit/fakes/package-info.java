@@ -13,10 +13,8 @@
  */
 /** Stand-ins for contracts, for tests of one bundle: small, in memory, and moved by the test only. */
 @Export
-@Version("1.1.0")
 @NullMarked
 package org.pinion.itests.testkit.fakes;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

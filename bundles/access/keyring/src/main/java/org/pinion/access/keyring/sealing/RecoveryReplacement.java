@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.access.SealedValues;
+import org.pinion.spi.access.internal.SealedValues;
 import org.pinion.toolkit.internal.SecretReplacement;
 
 /** Rotates the recovery secret after a removal. The new one is not part of the report, which also goes into logs. */

@@ -15,11 +15,11 @@ package org.pinion.access.keyring.sealing;
 
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.Consensus;
-import org.pinion.spi.consensus.NamedCluster;
-import org.pinion.spi.consensus.Quorum;
-import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.NamedCluster;
+import org.pinion.spi.consensus.internal.Quorum;
+import org.pinion.spi.consensus.internal.TrustInForce;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.TrustTables;

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.PinParameters;
+import org.pinion.spi.http.internal.PinParameters;
 
 /**
  * Kubo's options of {@code add} as parameters of the cluster's, which are accepted too. What the cluster cannot do is

@@ -33,7 +33,7 @@ import org.pinion.spi.adder.MergingAdder;
 import org.pinion.spi.adder.ReplacingAdder;
 import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.cluster.PinMerger;
+import org.pinion.spi.cluster.internal.PinMerger;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;

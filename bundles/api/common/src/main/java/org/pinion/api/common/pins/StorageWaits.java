@@ -25,7 +25,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
-import org.pinion.spi.access.PinRequests;
+import org.pinion.spi.access.internal.PinRequests;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;

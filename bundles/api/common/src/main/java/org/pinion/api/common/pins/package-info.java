@@ -15,11 +15,9 @@
  * The cluster's pins as the caller of an API sees them, and Kubo's {@code add} and {@code pin} commands on those pins, which the
  * IPFS proxy and the Kubo RPC API share. A library without components.
  */
-@Export
-@Version("1.2.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.api.common.pins;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -33,9 +33,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.access.ApiAuthentication;
-import org.pinion.spi.access.AuditLog;
 import org.pinion.spi.access.Authenticator;
-import org.pinion.spi.access.BrowserSignIn;
+import org.pinion.spi.access.internal.AuditLog;
+import org.pinion.spi.access.internal.BrowserSignIn;
 
 /** What all APIs of a peer share: the authenticators, the limit of failed logins and the audit log. Thread-safe. */
 public final class AccessControl implements ApiAuthentication {

@@ -25,7 +25,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Requirement;
-import org.pinion.spi.config.JoinSettings;
+import org.pinion.spi.config.internal.JoinSettings;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.AccessSettings;
 import org.pinion.spi.http.ApiAuthenticator;

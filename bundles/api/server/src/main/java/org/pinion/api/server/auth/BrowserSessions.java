@@ -30,7 +30,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.BrowserSignIn;
+import org.pinion.spi.access.internal.BrowserSignIn;
 
 /**
  * A session is the encrypted credential of its creator, which is checked again for each request. It therefore needs no record, outlasts a

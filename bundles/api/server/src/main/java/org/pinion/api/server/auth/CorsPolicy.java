@@ -19,9 +19,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.http.CrossSiteGuard;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpSettings;
+import org.pinion.spi.http.internal.CrossSiteGuard;
 
 /** The CORS rules of an API, with the behaviour of the reference's library. Immutable. */
 public final class CorsPolicy {

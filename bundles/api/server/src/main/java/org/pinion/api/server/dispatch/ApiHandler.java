@@ -45,7 +45,7 @@ import org.pinion.api.server.transport.DisconnectAwareEndPoint;
 import org.pinion.api.server.transport.HttpProtocols;
 import org.pinion.api.server.transport.SocketConnector;
 import org.pinion.common.Redaction;
-import org.pinion.spi.cluster.Versions;
+import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.exec.MemoryBudget;
 import org.pinion.spi.exec.MemoryUse;
 import org.pinion.spi.http.Exchange;

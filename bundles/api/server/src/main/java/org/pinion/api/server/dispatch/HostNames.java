@@ -19,9 +19,9 @@ import java.util.Locale;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.http.CrossSiteGuard;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
+import org.pinion.spi.http.internal.CrossSiteGuard;
 
 /**
  * Refuses DNS rebinding: a site makes its own name resolve to the peer, so that its pages have the API's origin. Only the header

@@ -29,9 +29,9 @@ import org.pinion.api.server.transport.FirstRequestDeadline;
 import org.pinion.api.server.transport.SocketConnector;
 import org.pinion.common.RunningCalls;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.http.HeaderValue.Percent;
-import org.pinion.spi.http.NonBlockingHandler;
 import org.pinion.spi.http.Route;
+import org.pinion.spi.http.internal.HeaderValue.Percent;
+import org.pinion.spi.http.internal.NonBlockingHandler;
 
 /**
  * Dispatches each request to its API: the one that owns the server and is served at all of its addresses, or a guest

@@ -21,7 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.http.HeaderValue.Percent;
+import org.pinion.spi.http.internal.HeaderValue.Percent;
 
 /** Encodes, normalizes and parses the path and query of a request. */
 public final class RequestTargets {

@@ -20,8 +20,8 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.http.BrowserApi;
 import org.pinion.spi.http.HttpApi;
+import org.pinion.spi.http.internal.BrowserApi;
 
 /** Leads people to the first page of a {@link BrowserApi}. */
 public final class StartPages {

@@ -35,7 +35,7 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.transport.DisconnectAwareEndPoint;
 import org.pinion.common.Redaction;
-import org.pinion.spi.http.StreamEnd;
+import org.pinion.spi.http.internal.StreamEnd;
 
 /**
  * Writes one response, and ends it so that a failure cannot pass for a success. Handlers report the failure of a stream in the

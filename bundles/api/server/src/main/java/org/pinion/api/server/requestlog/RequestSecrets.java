@@ -20,8 +20,8 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import org.pinion.common.Redaction;
 import org.pinion.spi.http.Exchange;
-import org.pinion.spi.http.HeaderValue.Percent;
 import org.pinion.spi.http.HttpApi;
+import org.pinion.spi.http.internal.HeaderValue.Percent;
 
 /** Finds the secrets in a request, and applies {@link Redaction} to what is logged about it. Pure. */
 public final class RequestSecrets {

@@ -36,7 +36,7 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.config.TextFile;
+import org.pinion.spi.config.internal.TextFile;
 import org.pinion.spi.http.HttpSettings;
 
 /** Reads certificates and keys from PEM files, in every format that OpenSSL writes. */

@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import org.pinion.client.Transport;
-import org.pinion.spi.access.AuditLog;
-import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.access.internal.AuditLog;
+import org.pinion.spi.endpoint.internal.EndpointRegistry;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
 

@@ -25,8 +25,8 @@ import org.pinion.client.Transport;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.access.AuditLog;
-import org.pinion.spi.endpoint.EndpointRegistry;
+import org.pinion.spi.access.internal.AuditLog;
+import org.pinion.spi.endpoint.internal.EndpointRegistry;
 import org.pinion.spi.part.Part;
 
 /** Carries the requests of one client to the endpoints of this peer. Any thread. */

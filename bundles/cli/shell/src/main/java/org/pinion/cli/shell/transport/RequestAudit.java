@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.pinion.common.Redaction;
-import org.pinion.spi.access.AuditLog;
+import org.pinion.spi.access.internal.AuditLog;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.Exchange;

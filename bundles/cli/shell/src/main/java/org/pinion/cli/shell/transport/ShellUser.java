@@ -14,8 +14,8 @@
 package org.pinion.cli.shell.transport;
 
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.access.AuditEntry;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.access.internal.AuditEntry;
 
 /**
  * The user of a shell session, as endpoints and the audit log see them.

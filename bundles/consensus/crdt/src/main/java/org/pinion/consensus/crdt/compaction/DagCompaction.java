@@ -39,10 +39,10 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 
 /**

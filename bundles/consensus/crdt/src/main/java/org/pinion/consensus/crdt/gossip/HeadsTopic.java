@@ -32,7 +32,7 @@ import org.pinion.libp2p.api.PubSubMessage;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Topic;
 import org.pinion.libp2p.api.TopicListener;
-import org.pinion.spi.consensus.NamedCluster;
+import org.pinion.spi.consensus.internal.NamedCluster;
 
 /** The topic on which trusted peers announce heads. */
 public final class HeadsTopic implements NamedCluster, AutoCloseable {

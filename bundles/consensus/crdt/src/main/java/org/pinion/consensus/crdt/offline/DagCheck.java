@@ -38,10 +38,10 @@ import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.OfflineCheck;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.OfflineCheck;
 import org.pinion.spi.flow.Cursor;
 
 /**

@@ -14,7 +14,7 @@
 package org.pinion.consensus.crdt.offline;
 
 import org.pinion.consensus.crdt.store.CrdtRows;
-import org.pinion.spi.consensus.OfflineConsensus;
+import org.pinion.spi.consensus.internal.OfflineConsensus;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 

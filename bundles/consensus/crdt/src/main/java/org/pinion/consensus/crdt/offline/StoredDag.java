@@ -26,7 +26,7 @@ import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.DagHeads;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.spi.consensus.OfflineDag;
+import org.pinion.spi.consensus.internal.OfflineDag;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 
 /** How far this peer has written its own change log, and how far it has read the others to their ends. Thread-safe; never blocks. */
 final class LogProgress {

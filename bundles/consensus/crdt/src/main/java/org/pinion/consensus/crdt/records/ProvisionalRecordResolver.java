@@ -29,7 +29,7 @@ import org.pinion.consensus.crdt.records.ProvisionalRecords.Mark;
 import org.pinion.consensus.crdt.records.RecordLogRows.Logged;
 import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.datastore.Purpose;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

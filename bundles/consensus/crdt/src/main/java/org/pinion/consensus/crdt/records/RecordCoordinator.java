@@ -28,7 +28,7 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordReader;
-import org.pinion.toolkit.job.Dormant;
+import org.pinion.toolkit.job.internal.Dormant;
 import org.pinion.toolkit.query.Queries;
 
 /** Everything that the records do with other members beyond following their logs: majorities, remote reads and collection. Thread-safe. */

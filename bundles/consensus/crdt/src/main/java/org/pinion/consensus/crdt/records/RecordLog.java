@@ -32,7 +32,7 @@ import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.records.RecordCommit;

@@ -24,7 +24,7 @@ import org.pinion.consensus.common.RecordPolicies;
 import org.pinion.consensus.crdt.records.LogBatch.Version;
 import org.pinion.consensus.crdt.support.Removals;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.toolkit.table.TablePolicies;
 
 /** Stages the commits that one peer has sent. Each is applied, and logged for further peers, as a whole. For one batch, on the lane. */

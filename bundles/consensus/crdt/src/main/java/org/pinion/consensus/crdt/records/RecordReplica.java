@@ -26,7 +26,7 @@ import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.consensus.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.exec.Cancellable;
 
 /** Keeps this peer's records synchronized with those of the others while it is open. Confined to the lane. */

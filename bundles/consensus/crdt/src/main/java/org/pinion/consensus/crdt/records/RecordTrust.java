@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.consensus.TrustInForce;
 import org.pinion.spi.consensus.TrustPolicy;
+import org.pinion.spi.consensus.internal.TrustInForce;
 import org.pinion.toolkit.internal.MemberAgreement;
 
 /**

@@ -28,8 +28,8 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
 
 /** Adds pins that were imported without a DAG to the DAG. Confined to the replica's thread. */
 final class PinAdoption {

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.SetKey;
-import org.pinion.spi.consensus.PinWrite;
-import org.pinion.spi.consensus.PinWrite.Intent;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.consensus.internal.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite.Intent;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * A caller's change of one pin that is not durable yet.

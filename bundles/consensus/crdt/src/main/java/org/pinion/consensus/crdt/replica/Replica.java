@@ -45,15 +45,15 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.consensus.PinVersions;
+import org.pinion.spi.consensus.internal.PinVersions;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * This peer's copy of the DAG and the set, independent of network and threads. Everything that one node changes is

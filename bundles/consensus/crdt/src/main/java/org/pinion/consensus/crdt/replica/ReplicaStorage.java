@@ -14,9 +14,9 @@
 package org.pinion.consensus.crdt.replica;
 
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * The storage of a replica.

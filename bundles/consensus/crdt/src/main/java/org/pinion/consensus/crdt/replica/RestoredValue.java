@@ -16,7 +16,7 @@ package org.pinion.consensus.crdt.replica;
 import org.pinion.spi.Pin;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinTerms;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /** Combines the last accepted value of a pin with a later void put, which may be a member's that a removed peer has passed on. Pure. */
 final class RestoredValue {

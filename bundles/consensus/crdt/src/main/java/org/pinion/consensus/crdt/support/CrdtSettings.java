@@ -19,7 +19,7 @@ import java.util.Set;
 import org.pinion.consensus.common.TrustedPeers;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.config.SectionValues;
-import org.pinion.spi.consensus.TrustInForce;
+import org.pinion.spi.consensus.internal.TrustInForce;
 
 /**
  * The section {@code consensus.crdt}. Its {@code datastore_namespace} has no effect, because the CRDT has its own key

@@ -17,11 +17,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.consensus.crdt.compaction.DagCompactionTest.compact;
 import static org.pinion.consensus.crdt.compaction.DagCompactionTest.rows;
 import static org.pinion.consensus.crdt.compaction.DagCompactionTest.tidy;
-import static org.pinion.spi.consensus.PinWrite.Intent.ADJUST;
-import static org.pinion.spi.consensus.PinWrite.Intent.MOVE;
-import static org.pinion.spi.consensus.PinWrite.Intent.OPERATOR;
-import static org.pinion.spi.consensus.PinWrite.Intent.OWNER;
-import static org.pinion.spi.consensus.PinWrite.Intent.REMOVE;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.ADJUST;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.MOVE;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.OPERATOR;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.OWNER;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.REMOVE;
 
 import java.util.ArrayList;
 import java.util.List;

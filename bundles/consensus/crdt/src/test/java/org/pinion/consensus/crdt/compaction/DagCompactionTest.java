@@ -40,7 +40,7 @@ import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.PinWrite.Intent;
+import org.pinion.spi.consensus.internal.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 

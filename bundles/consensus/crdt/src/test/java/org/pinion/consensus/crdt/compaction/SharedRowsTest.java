@@ -29,11 +29,11 @@ import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.PrunedNodes;
 import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.spi.consensus.PinWrite.Intent;
+import org.pinion.spi.consensus.internal.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.KeySearch;
 
 /** The rows of pruned nodes and packed removals, in a datastore of this release and in one of 0.3.0. */
 class SharedRowsTest {

@@ -33,12 +33,12 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.consensus.OfflineDag;
+import org.pinion.spi.consensus.internal.OfflineDag;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.OfflineCheck;
-import org.pinion.spi.datastore.OfflineCheck.Finding;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.OfflineCheck;
+import org.pinion.spi.datastore.internal.OfflineCheck.Finding;
 
 /** Checks what the commands report about the DAG of a stopped peer, and what they repair. */
 class DagCheckTest {

@@ -30,7 +30,7 @@ import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.OfflineState;
+import org.pinion.spi.state.internal.OfflineState;
 import org.pinion.state.JsonOfflineState;
 
 /** Checks what the commands for a stopped peer do to the DAG. */

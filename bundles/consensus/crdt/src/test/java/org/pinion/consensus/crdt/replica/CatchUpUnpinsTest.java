@@ -26,7 +26,7 @@ import org.pinion.consensus.crdt.offline.StoredDag;
 import org.pinion.consensus.crdt.support.CrdtSettings;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 @Tag("slow")
 class CatchUpUnpinsTest {

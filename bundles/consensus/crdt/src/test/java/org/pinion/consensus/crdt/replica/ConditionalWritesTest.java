@@ -14,11 +14,11 @@
 package org.pinion.consensus.crdt.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.pinion.spi.consensus.PinWrite.Intent.ADJUST;
-import static org.pinion.spi.consensus.PinWrite.Intent.MOVE;
-import static org.pinion.spi.consensus.PinWrite.Intent.OPERATOR;
-import static org.pinion.spi.consensus.PinWrite.Intent.OWNER;
-import static org.pinion.spi.consensus.PinWrite.Intent.REMOVE;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.ADJUST;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.MOVE;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.OPERATOR;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.OWNER;
+import static org.pinion.spi.consensus.internal.PinWrite.Intent.REMOVE;
 
 import java.time.Instant;
 import java.util.List;
@@ -40,8 +40,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
-import org.pinion.spi.consensus.PinWrite;
-import org.pinion.spi.consensus.PinWrite.Intent;
+import org.pinion.spi.consensus.internal.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;

@@ -28,9 +28,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.PinWrite;
-import org.pinion.spi.consensus.PinWrite.Intent;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.consensus.internal.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite.Intent;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * A change of the pin set with the condition under which the leader accepts it. Only the change enters the log, so

@@ -27,7 +27,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * A commit with the conditions that the leader checks. The log gets only its {@link #entry}.

@@ -38,11 +38,11 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.DurableFiles;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.pinion.consensus.raft.storage.PinStorage;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -21,9 +21,9 @@ import org.pinion.consensus.common.TrustedPeers;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.consensus.TrustInForce;
-import org.pinion.spi.consensus.TrustRecord;
-import org.pinion.spi.consensus.TrustSource;
+import org.pinion.spi.consensus.internal.TrustInForce;
+import org.pinion.spi.consensus.internal.TrustRecord;
+import org.pinion.spi.consensus.internal.TrustSource;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.records.RecordListener;
 

@@ -48,8 +48,8 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 /**
  * Writes, verifies and installs snapshot files, which carry the pin set and the records to a peer that needs entries that were purged

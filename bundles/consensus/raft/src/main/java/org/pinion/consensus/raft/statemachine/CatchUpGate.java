@@ -18,7 +18,7 @@ import org.pinion.consensus.common.DeferredUnpins;
 import org.pinion.consensus.raft.snapshot.SnapshotFile;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 /**
  * Defers unpins from the start of the engine until this peer has caught up, because a replayed entry may hold an unpin

@@ -21,7 +21,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.UnpinHolds;
 
 /** Stages removals from the pin set together with what they mean for the IPFS node; see {@link UnpinHolds}. */
 public record PinRemovals(PinStorage storage, UnpinHolds.Hold hold) {

@@ -20,9 +20,9 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.state.PinCodec;
-import org.pinion.spi.state.PinState;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.spi.state.internal.PinState;
 
 /**
  * The pin set together with the index of the last applied entry; both change in one atomic batch. The rows in

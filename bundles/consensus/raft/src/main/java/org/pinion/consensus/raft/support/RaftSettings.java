@@ -20,7 +20,7 @@ import java.util.Map;
 import org.pinion.consensus.common.TrustedPeers;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.config.SectionValues;
-import org.pinion.spi.consensus.TrustInForce;
+import org.pinion.spi.consensus.internal.TrustInForce;
 
 /**
  * The section {@code consensus.raft}. Its {@code commit_timeout}, {@code snapshot_interval} and

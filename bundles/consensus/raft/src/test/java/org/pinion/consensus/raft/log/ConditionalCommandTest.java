@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.PinVersions;
-import org.pinion.spi.consensus.PinWrite;
-import org.pinion.spi.consensus.PinWrite.Intent;
-import org.pinion.spi.state.PinCodec;
+import org.pinion.spi.consensus.internal.PinVersions;
+import org.pinion.spi.consensus.internal.PinWrite;
+import org.pinion.spi.consensus.internal.PinWrite.Intent;
 import org.pinion.spi.state.PinStateWriter;
+import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.state.ProtobufPinCodec;
 
 class ConditionalCommandTest {

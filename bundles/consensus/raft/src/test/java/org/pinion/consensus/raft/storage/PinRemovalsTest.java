@@ -26,7 +26,7 @@ import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.state.UnpinHolds;
+import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.state.PinStateComponent;
 import org.pinion.state.ProtobufPinCodec;
 

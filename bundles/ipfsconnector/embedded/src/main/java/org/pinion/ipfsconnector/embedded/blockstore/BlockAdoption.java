@@ -20,8 +20,8 @@ import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.RecoveredBlocks;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
 
 /** Gives the datastore's {@link RecoveredBlocks} their entries when they are first needed, after a check of their hashes. Thread-safe. */
 final class BlockAdoption {

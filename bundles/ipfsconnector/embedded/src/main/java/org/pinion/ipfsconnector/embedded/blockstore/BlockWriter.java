@@ -21,7 +21,7 @@ import org.pinion.ipld.dag.Block;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.ipfsconnector.BlocksMadeHere;
+import org.pinion.spi.ipfsconnector.internal.BlocksMadeHere;
 
 /** Stores a stream of blocks in batches and fsyncs at its end, and at checkpoints from which an upload can resume after a crash. */
 public final class BlockWriter {

@@ -33,10 +33,10 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
-import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.Problem;
 

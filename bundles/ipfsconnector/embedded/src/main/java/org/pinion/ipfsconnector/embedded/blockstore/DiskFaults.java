@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.StoreDisks;
-import org.pinion.spi.datastore.StoreDisks.Disk;
-import org.pinion.spi.datastore.StoreDisks.State;
+import org.pinion.spi.datastore.internal.StoreDisks;
+import org.pinion.spi.datastore.internal.StoreDisks.Disk;
+import org.pinion.spi.datastore.internal.StoreDisks.State;
 
 /**
  * The blocks that the datastore has lost with a disk or a file. The node asks for them instead of recording them, so they count as

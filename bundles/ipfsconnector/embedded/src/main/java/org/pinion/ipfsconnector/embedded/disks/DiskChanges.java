@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.DiskConfig;
-import org.pinion.spi.datastore.DiskSetting;
-import org.pinion.spi.datastore.StoreDisks;
-import org.pinion.spi.datastore.StoreDisks.Disk;
-import org.pinion.spi.datastore.StoreDisks.State;
+import org.pinion.spi.config.internal.DiskConfig;
+import org.pinion.spi.datastore.internal.DiskSetting;
+import org.pinion.spi.datastore.internal.StoreDisks;
+import org.pinion.spi.datastore.internal.StoreDisks.Disk;
+import org.pinion.spi.datastore.internal.StoreDisks.State;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** Checks an operator's change against the states of the disks, and applies it to the setting. Each method returns its report. */

@@ -17,8 +17,8 @@ import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.PurgeableStore;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.PurgeableStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -36,7 +36,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.capacity.KeptBytes;
 import org.pinion.spi.capacity.KeptBytesSource;
-import org.pinion.spi.datastore.RecoveredBlocks;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.internal.KeptTally;

@@ -32,7 +32,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.spi.informer.InformerTrigger;
+import org.pinion.spi.informer.internal.InformerTrigger;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;

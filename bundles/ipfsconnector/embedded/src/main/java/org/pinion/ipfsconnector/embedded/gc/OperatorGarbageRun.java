@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.RepoGc.Removed;
-import org.pinion.spi.ipfsconnector.GarbageRun;
+import org.pinion.spi.ipfsconnector.internal.GarbageRun;
 
 /** A collection that was asked for. For one thread. */
 final class OperatorGarbageRun implements GarbageRun {

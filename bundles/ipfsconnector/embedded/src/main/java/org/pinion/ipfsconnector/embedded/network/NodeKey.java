@@ -26,7 +26,7 @@ import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.DurableFiles;
+import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** The node's identity key, generated once and stored in a file that only its owner can read. */
 final class NodeKey {

@@ -29,8 +29,8 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.KeyQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -34,7 +34,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.capacity.SizeRecorder;
-import org.pinion.spi.informer.InformerTicks;
+import org.pinion.spi.informer.internal.InformerTicks;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.internal.CopyStore.Receipt;

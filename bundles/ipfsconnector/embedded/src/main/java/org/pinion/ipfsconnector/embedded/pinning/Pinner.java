@@ -44,7 +44,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
-import org.pinion.spi.informer.InformerTicks;
+import org.pinion.spi.informer.internal.InformerTicks;
 import org.pinion.toolkit.guard.Guards;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -271,7 +271,7 @@ public final class Pinner {
         }
     }
 
-    /** See {@link org.pinion.spi.ipfsconnector.SpaceRefusals#reconsider}. */
+    /** See {@link org.pinion.spi.ipfsconnector.internal.SpaceRefusals#reconsider}. */
     public void reconsider(Predicate<Cid> roots) {
         space.reconsider(roots);
     }

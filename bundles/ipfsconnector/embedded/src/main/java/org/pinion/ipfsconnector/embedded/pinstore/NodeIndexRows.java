@@ -29,9 +29,9 @@ import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.KeySearch;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 
 /**

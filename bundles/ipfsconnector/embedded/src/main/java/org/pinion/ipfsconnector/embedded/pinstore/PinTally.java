@@ -24,14 +24,14 @@ import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.NodePinIndex.Totals;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -32,8 +32,8 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.ipfsnode.NodeRouting;
 import org.pinion.spi.part.Parts;
 

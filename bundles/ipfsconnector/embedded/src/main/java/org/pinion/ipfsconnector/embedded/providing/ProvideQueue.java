@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.Datastore.Row;
-import org.pinion.spi.datastore.KeySearch;
+import org.pinion.spi.datastore.internal.KeySearch;
 
 /**
  * A position in one range of {@link ProvideRows}. It cycles through the rows, so that neither keys that keep failing

@@ -33,7 +33,7 @@ import org.pinion.ipfsconnector.embedded.pinstore.PinScan;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.RecoveredBlocks;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.exec.Workers;

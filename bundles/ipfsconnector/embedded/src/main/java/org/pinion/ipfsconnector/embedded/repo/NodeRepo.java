@@ -28,7 +28,7 @@ import org.pinion.ipfsconnector.embedded.providing.ProvideSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.informer.InformerTicks;
+import org.pinion.spi.informer.internal.InformerTicks;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
 /** The node's repository in one datastore: its blocks and pins, and the objects that maintain them. */

@@ -19,8 +19,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.KeySearch;
-import org.pinion.spi.datastore.RecoveredBlocks;
+import org.pinion.spi.datastore.internal.KeySearch;
+import org.pinion.spi.datastore.internal.RecoveredBlocks;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** One pass over the {@link RecoveredBlocks} that hands them over to garbage collection. For one thread; blocks on the disk. */

@@ -23,8 +23,8 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.ipfsconnector.IpfsScrub;
-import org.pinion.spi.ipfsconnector.StoredBlock;
+import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
+import org.pinion.spi.ipfsconnector.internal.StoredBlock;
 
 /**
  * Verifies and repairs single blocks for the scrub. Damage that it reads is also recorded for the {@link DamageJobs},

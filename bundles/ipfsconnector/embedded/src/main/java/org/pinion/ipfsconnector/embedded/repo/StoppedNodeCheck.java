@@ -28,8 +28,8 @@ import org.pinion.ipfsconnector.embedded.pinstore.RepoVerifier;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.ipfsnode.OfflineBlockCheck;
 

@@ -23,8 +23,8 @@ import org.pinion.ipfsconnector.embedded.TestStores;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.ForwardingDatastore;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 
 /** When collections and compactions are put off. */
 class GcPacingTest {

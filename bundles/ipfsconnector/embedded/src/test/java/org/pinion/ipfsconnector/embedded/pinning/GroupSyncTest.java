@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.ipfsconnector.embedded.MemoryStore;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.ForwardingDatastore;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 
 class GroupSyncTest {
     /** What happens within each sync. */

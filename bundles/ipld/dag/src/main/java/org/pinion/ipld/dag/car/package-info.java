@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** CAR archives, version 1: blocks in a stream. No I/O but that of the streams it is given. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.ipld.dag.car;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

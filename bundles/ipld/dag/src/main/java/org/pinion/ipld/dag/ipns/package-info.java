@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** IPNS records: parsing, verification and selection. Pure functions for any thread. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.ipld.dag.ipns;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

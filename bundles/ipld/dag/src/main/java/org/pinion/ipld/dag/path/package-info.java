@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The syntax of IPFS paths. {@code unixfs.PathResolver} follows them through blocks. */
-@Export
-@Version("1.2.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.ipld.dag.path;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Export of UnixFS files and directories as tar archives that are safe to extract. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.ipld.dag.tar;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -15,11 +15,9 @@
  * UnixFS 1: files, directories and symbolic links as DAGs, as Kubo makes and reads them. Everything runs on the caller's
  * thread, has no I/O of its own, and keeps memory flat whatever the size of a file.
  */
-@Export
-@Version("1.6.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.ipld.dag.unixfs;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

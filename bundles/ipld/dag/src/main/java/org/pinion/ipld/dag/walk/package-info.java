@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** Depth-first traversal of DAGs of any codec in bounded memory. Everything runs on the caller's thread. */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.ipld.dag.walk;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

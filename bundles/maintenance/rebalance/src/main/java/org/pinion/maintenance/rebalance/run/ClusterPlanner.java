@@ -38,7 +38,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.DiskUse;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 
 /** Gives the planner this peer's view of the cluster. Any thread; blocks on the disk and the network. */
 final class ClusterPlanner {

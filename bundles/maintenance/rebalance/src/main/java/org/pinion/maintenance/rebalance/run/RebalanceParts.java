@@ -28,9 +28,9 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.DiskUse;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 import org.pinion.toolkit.query.Queries;
 
 /**

@@ -34,7 +34,7 @@ import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.toolkit.job.JobRun;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 
 /**
  * One rebalance on the controlling peer. It plans, feeds the moves to the queue, and plans again when they have ended; it is

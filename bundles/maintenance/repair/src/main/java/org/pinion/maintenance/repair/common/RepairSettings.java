@@ -18,8 +18,8 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Map;
-import org.pinion.spi.config.ByteSize;
 import org.pinion.spi.config.SectionValues;
+import org.pinion.spi.config.internal.ByteSize;
 
 /**
  * The section {@code maintenance.repair}.

@@ -34,7 +34,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.MoveSource;
-import org.pinion.spi.state.PinGroups;
+import org.pinion.spi.state.internal.PinGroups;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.text.ReportTexts;

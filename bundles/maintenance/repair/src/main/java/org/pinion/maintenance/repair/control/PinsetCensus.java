@@ -25,8 +25,8 @@ import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.spi.Pin;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.toolkit.job.internal.Scan;
 
 /** Counts what the pins need, from the totals of their groups. Owned by the controller's lane. */
 final class PinsetCensus {

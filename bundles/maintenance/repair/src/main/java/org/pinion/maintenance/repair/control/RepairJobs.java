@@ -44,7 +44,7 @@ import org.pinion.maintenance.repair.peers.PeerStates;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.MoveSource;

@@ -25,9 +25,9 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.spi.Pin;
-import org.pinion.spi.state.PinGroups;
-import org.pinion.toolkit.job.GroupScan;
+import org.pinion.spi.state.internal.PinGroups;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.GroupScan;
 
 /**
  * The pins that wait for a move, by urgency, in bounded memory. Each need that a census has found reads the pins of its groups

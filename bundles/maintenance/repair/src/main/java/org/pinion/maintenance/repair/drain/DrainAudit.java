@@ -40,9 +40,9 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.ReplicaMover;
-import org.pinion.spi.state.PinChanges;
+import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.toolkit.internal.TrashProtocol;
-import org.pinion.toolkit.job.GroupScan;
+import org.pinion.toolkit.job.internal.GroupScan;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**

@@ -36,7 +36,7 @@ import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.ReplicaMover;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** Refuses the removal of an unreachable peer that may have the only copy of a pin, or of one in the trash. It changes nothing. Blocks; not thread-safe. */

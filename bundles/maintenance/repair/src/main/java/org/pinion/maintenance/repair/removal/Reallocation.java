@@ -32,7 +32,7 @@ import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.toolkit.job.Scan;
+import org.pinion.toolkit.job.internal.Scan;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -44,7 +44,7 @@ import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
 import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.toolkit.job.GroupScan;
+import org.pinion.toolkit.job.internal.GroupScan;
 import org.pinion.toolkit.text.ReportTexts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -22,8 +22,8 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobBuilder;
 import org.pinion.toolkit.job.JobRun;
-import org.pinion.toolkit.job.KeyQueue;
 import org.pinion.toolkit.job.Next;
+import org.pinion.toolkit.job.internal.KeyQueue;
 
 /** A job that looks at each name when it has changed, and again when its rule says so. Any thread. */
 public final class PerNameJob {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /**
  * Everything that the records say about one name: a site such as {@code blog}, a followed name such as {@code /ipns/example.org}, or the

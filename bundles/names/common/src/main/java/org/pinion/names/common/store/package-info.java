@@ -12,11 +12,9 @@
  * limitations under the License.
  */
 /** The records of names, and the histories that follow from them. It is not a contract, and may change in any release. */
-@Export
-@Version("0.3.0")
+@Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.names.common.store;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

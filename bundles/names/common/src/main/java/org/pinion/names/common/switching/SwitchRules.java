@@ -20,7 +20,7 @@ import org.pinion.names.common.store.NameStore;
 import org.pinion.names.common.store.PublishAttempt;
 import org.pinion.names.common.store.VersionHistory;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.stored.StorageStatus;
 
 /** What a namespace adds to one {@link VersionSwitch}. Called on the switch's thread; may block. */

@@ -27,7 +27,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.cluster.PinMerge;
-import org.pinion.spi.config.ClusterConfig;
+import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.Parameter;

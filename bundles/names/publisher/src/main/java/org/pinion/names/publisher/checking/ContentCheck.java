@@ -30,7 +30,7 @@ import org.pinion.names.common.store.NameOptions;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.denylist.Denylist;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;

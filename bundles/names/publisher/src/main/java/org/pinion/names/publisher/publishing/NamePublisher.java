@@ -39,7 +39,7 @@ import org.pinion.names.publisher.keys.PublishingPeers;
 import org.pinion.names.publisher.keys.RecordSigner;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;

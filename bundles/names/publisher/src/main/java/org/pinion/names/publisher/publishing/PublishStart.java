@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.names.common.store.NameVersion;
 import org.pinion.names.common.store.VersionHistory;
-import org.pinion.spi.endpoint.HttpStatusException;
+import org.pinion.spi.endpoint.internal.HttpStatusException;
 
 /**
  * When a publish or a rollback began, which is before its upload. It must not replace the version of a run that began later.

@@ -25,7 +25,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
-import org.pinion.spi.exec.ThreadClock;
+import org.pinion.spi.exec.internal.ThreadClock;
 import org.slf4j.Logger;
 
 /**

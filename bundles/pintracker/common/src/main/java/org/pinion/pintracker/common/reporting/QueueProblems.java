@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.health.LastingProblem;
 import org.pinion.spi.health.Problem;
+import org.pinion.spi.health.internal.LastingProblem;
 
 /** Derives the problems of this peer's pin queue from its counters. Thread-safe. */
 public final class QueueProblems {

@@ -32,7 +32,7 @@ import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.ReplicaCheck;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.state.internal.PinState;
 import org.slf4j.Logger;
 
 /**

@@ -30,8 +30,8 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
-import org.pinion.spi.pintracker.StatusListener;
-import org.pinion.spi.state.PinState;
+import org.pinion.spi.pintracker.internal.StatusListener;
+import org.pinion.spi.state.internal.PinState;
 
 /** Starts and preempts pins on the IPFS node as {@link PinSlots} decides. Owned by the tracker's lane. */
 public final class PinScheduler {

@@ -29,7 +29,7 @@ import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.config.FollowerShare;
+import org.pinion.spi.config.internal.FollowerShare;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;

@@ -23,12 +23,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
-import org.pinion.spi.config.ClusterConfig;
-import org.pinion.spi.config.FollowerShare;
+import org.pinion.spi.config.internal.ClusterConfig;
+import org.pinion.spi.config.internal.FollowerShare;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.pintracker.UnpinRetention;
-import org.pinion.spi.state.PinState;
-import org.pinion.spi.state.RemovedPins;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.state.internal.PinState;
+import org.pinion.spi.state.internal.RemovedPins;
 
 class UnpinGateTest {
     private final ManualExecutors executors = new ManualExecutors();

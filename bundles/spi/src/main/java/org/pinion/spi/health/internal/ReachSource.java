@@ -1,0 +1,27 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.health.internal;
+
+import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.spi.health.Reach;
+
+/** A host of this peer on some network, which knows whether others can reach it. Registered as a service. Any thread. */
+@ConsumerType
+public interface ReachSource {
+    /** The network in one lower-case word: {@code cluster}, {@code ipfs}. */
+    String network();
+
+    /** What is known now; never blocks. */
+    Reach reach();
+}

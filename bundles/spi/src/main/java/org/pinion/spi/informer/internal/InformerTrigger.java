@@ -1,0 +1,23 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.informer.internal;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+/** For parts that know that what informers measure has just changed. Never blocks; any thread. */
+@ConsumerType
+public interface InformerTrigger {
+    /** Measures and sends everything now, besides the regular times; one that is being measured is measured again after it. */
+    void measureSoon();
+}

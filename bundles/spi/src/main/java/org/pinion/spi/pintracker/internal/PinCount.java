@@ -1,0 +1,23 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.spi.pintracker.internal;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+/** A tracker that knows how many pins its IPFS node holds, without counting them anew. Any thread; never blocks. */
+@ConsumerType
+public interface PinCount {
+    /** Pins that are pinned on this peer's IPFS node, as far as the tracker knows. */
+    long pinned();
+}
