@@ -49,7 +49,7 @@ public final class Daemon {
             Optional<StoreMarker> marker = reading.store().map(store -> new StoreMarker(folder, store));
             if (marker.isPresent()) {
                 marker.get().prepare(flags, surroundings.err());
-                RemovedPeerCleanup.beforeUse(folder, reading.store().orElseThrow());
+                RemovedPeerCleanup.beforeUse(folder, reading.store().orElseThrow(), surroundings.err());
             } else {
                 StoreMarker.prepareThirdParty(folder, flags);
             }

@@ -21,7 +21,6 @@ import org.pinion.common.RemovedPeerFiles;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.internal.ConfigFiles.Store;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
@@ -41,7 +40,7 @@ final class RemovedPeerCleanup {
         if (Files.exists(RemovedPeerFiles.mark(folder))) {
             try {
                 RemovedPeerFiles.delete(folder);
-                beforeUse(folder, section);
+                beforeUse(folder, section, err);
             } catch (IOException | ClusterException e) {
                 err.println("warning: the pin set and the records of this removed peer stay until its next start: "
                         + e.getMessage());
@@ -50,15 +49,13 @@ final class RemovedPeerCleanup {
     }
 
     /** Deletes the pin set and the records of the former cluster, unless the configuration names another datastore by now. */
-    static void beforeUse(Path folder, Store section) throws IOException {
+    static void beforeUse(Path folder, Store section, PrintStream err) throws IOException {
         Path mark = RemovedPeerFiles.mark(folder);
         if (Files.notExists(mark)) {
             return;
         }
         if (new StoreMarker(folder, section).isRemembered()) {
-            DatastoreFactory factory = Providers.one(
-                    DatastoreFactory.class, one -> one.name().equals(section.factory()), section.factory());
-            try (OpenDatastore store = factory.open(section.folder(), section.settings())) {
+            try (OpenDatastore store = StoreMarker.open(section, err)) {
                 Providers.one(OfflineState.class, one -> true, "").clean(store);
                 // These rows would let the peer count as joined, name the former members, and have the secrets of
                 // webhooks.

@@ -71,7 +71,7 @@ public final class StoppedPeer {
             StoreWork work)
             throws IOException {
         withFactory(surroundings, program, folder, flags, doing, (reading, factory, section) -> {
-            try (OpenDatastore store = factory.open(section.folder(), section.settings())) {
+            try (OpenDatastore store = StoreMarker.open(section, surroundings.err())) {
                 new StoreMarker(folder, section).remember(surroundings.err());
                 work.run(reading, store);
             }
@@ -106,7 +106,7 @@ public final class StoppedPeer {
             Store section =
                     reading.store().orElseThrow(() -> new CommandFailed("creating datastore: unknown datastore"));
             new StoreMarker(folder, section).prepare(flags, surroundings.err());
-            RemovedPeerCleanup.beforeUse(folder, section);
+            RemovedPeerCleanup.beforeUse(folder, section, surroundings.err());
             lock.writePid();
             DatastoreFactory factory = StoreMarker.factory(section.factory());
             try {

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.pinion.common.migration.Migrations;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.internal.ConfigFiles.Store;
 import org.pinion.spi.datastore.DatastoreFactory;
@@ -116,8 +117,8 @@ final class StoreMarker {
         String engine = String.valueOf(previous.getFileName());
         err.println("copying the datastore from " + previous + " to " + store);
         write(copying);
-        try (OpenDatastore source = factory(engine).open(previous.resolve("..").normalize(), Map.of());
-                OpenDatastore target = factory(section.factory()).open(section.folder(), section.settings())) {
+        try (OpenDatastore source = open(engine, previous.resolve("..").normalize(), Map.of(), err);
+                OpenDatastore target = open(section, err)) {
             new StoreCopy(source, target).run();
         } catch (ClusterException e) {
             throw new CommandFailed(
@@ -128,6 +129,22 @@ final class StoreMarker {
         }
         DurableFiles.rename(copying, file);
         err.println("the datastore is copied; " + previous + " is no longer used, and can be deleted");
+    }
+
+    /** Opens the store that a configuration names, and migrates it. */
+    static OpenDatastore open(Store section, PrintStream err) {
+        return open(section.factory(), section.folder(), section.settings(), err);
+    }
+
+    private static OpenDatastore open(String engine, Path folder, Map<String, Object> settings, PrintStream err) {
+        OpenDatastore store = factory(engine).open(folder, settings);
+        try {
+            Migrations.run(store, folder.resolve(engine), err::println);
+            return store;
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
     }
 
     static DatastoreFactory factory(String name) {

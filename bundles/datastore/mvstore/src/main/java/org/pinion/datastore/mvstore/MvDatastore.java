@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.StoreMonitor;
+import org.pinion.common.migration.Migrations;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.datastore.internal.FullDisk;
@@ -33,10 +34,14 @@ import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.start.internal.Restartable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The store of this peer, in {@code pinion/data/mvstore} of its folder, or in {@code mvstore} of one of its own. */
 final class MvDatastore extends ForwardingDatastore
         implements ScrubbableStore, RecoveredBlocks.Source, ProblemSource, Restartable, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.mvstore");
+
     private final MvStore store;
     private final FullDisk fullDisk;
     private final StoreFaults faults;
@@ -45,7 +50,7 @@ final class MvDatastore extends ForwardingDatastore
 
     /** Opens the store; fails when it is in use or damaged. */
     MvDatastore(PeerFolder folder, Executors executors, Map<String, Object> properties) {
-        this(MvStore.open(data(folder, properties.get("folder")).resolve("mvstore")), executors);
+        this(open(data(folder, properties.get("folder")).resolve("mvstore")), executors);
     }
 
     private MvDatastore(MvStore store, Executors executors) {
@@ -55,6 +60,17 @@ final class MvDatastore extends ForwardingDatastore
         faults = new StoreFaults(executors);
         recovered = new LastingProblem(RecoveredBlocks.PROBLEM, Duration.ZERO, executors);
         monitor = new StoreMonitor(store.freeSpace(), this::check, executors);
+    }
+
+    private static MvStore open(Path folder) {
+        MvStore store = MvStore.open(folder);
+        try {
+            Migrations.run(store, folder, LOG::info);
+            return store;
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
     }
 
     private static Path data(PeerFolder folder, @Nullable Object chosen) {

@@ -25,13 +25,13 @@ import java.util.stream.Stream;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.migration.Migrations;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.Salvage;
 import org.pinion.spi.datastore.internal.StoreFolder;
-import org.pinion.spi.datastore.internal.StoreFormat;
 import org.pinion.spi.datastore.internal.SyncMark;
 import org.pinion.spi.datastore.internal.SyncMark.Position;
 
@@ -64,7 +64,7 @@ final class MvInspection {
                         + engine.version() + " is the last complete one";
             }
             Stream.of(Space.values()).forEach(engine::map);
-            StoreFormat.check(store, folder);
+            Migrations.formatOf(store, folder);
             return null;
         } catch (CorruptDataException e) {
             return String.valueOf(e.getMessage());

@@ -44,9 +44,6 @@ import org.slf4j.LoggerFactory;
  * either a row of {@code BLOCKS} or has a {@link Place}. Thread-safe.
  */
 final class PackingStore extends ForwardingDatastore implements OpenDatastore, PurgeableStore, RecoveredBlocks.Source {
-    /** The format of a store from its first segment on. */
-    static final int FORMAT = 5;
-
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
     /** Without data disks, the size of RocksDB's blob files is looked at after this many new bytes. */
     private static final long LOOK_AT_BLOBS_BYTES = 256L << 20;

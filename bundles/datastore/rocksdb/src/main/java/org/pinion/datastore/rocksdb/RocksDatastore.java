@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.StoreMonitor;
+import org.pinion.common.migration.Migrations;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.datastore.internal.DiskSetting;
 import org.pinion.spi.datastore.internal.ForwardingDatastore;
@@ -41,6 +42,8 @@ import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.start.internal.Restartable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The store of this peer, in {@code pinion/data/rocksdb} of its folder, or in an absolute {@code folder} of its own. */
 final class RocksDatastore extends ForwardingDatastore
@@ -52,6 +55,8 @@ final class RocksDatastore extends ForwardingDatastore
                 ProblemSource,
                 FigureSource,
                 AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.datastore.rocksdb");
+
     private final PackingStore store;
     private final Workers sealer;
     private final MaintenanceScheduler scheduler;
@@ -91,9 +96,15 @@ final class RocksDatastore extends ForwardingDatastore
     }
 
     private static PackingStore open(Path folder, Settings settings, Workers sealer, Executors executors) {
+        PackingStore store = null;
         try {
-            return PackingStore.open(folder, settings, StoreIo.watched(sealer, executors), true);
+            store = PackingStore.open(folder, settings, StoreIo.watched(sealer, executors), true);
+            Migrations.run(store, folder, LOG::info);
+            return store;
         } catch (RuntimeException e) {
+            if (store != null) {
+                store.close();
+            }
             sealer.close();
             throw e;
         }

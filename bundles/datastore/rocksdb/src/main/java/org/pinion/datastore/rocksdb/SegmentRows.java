@@ -26,7 +26,6 @@ import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.internal.CorruptDataException;
-import org.pinion.spi.datastore.internal.StoreFormat;
 import org.pinion.spi.flow.Cursor;
 
 /** The rows that describe segments and disks. */
@@ -126,7 +125,6 @@ final class SegmentRows {
     }
 
     static void putLastNumber(WriteBatch batch, long number) {
-        StoreFormat.mark(batch, PackingStore.FORMAT);
         batch.put(LAST_NUMBER, number);
     }
 

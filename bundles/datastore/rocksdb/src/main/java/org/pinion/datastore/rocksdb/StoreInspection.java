@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.migration.Migrations;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.StoreFolder;
-import org.pinion.spi.datastore.internal.StoreFormat;
 import org.pinion.spi.datastore.internal.SyncMark;
 import org.pinion.spi.datastore.internal.SyncMark.Position;
 import org.rocksdb.AbstractWalFilter;
@@ -178,7 +178,7 @@ final class StoreInspection {
 
     private void inspectRows(Datastore rows) {
         try {
-            StoreFormat.check(rows, folder, PackingStore.FORMAT);
+            Migrations.formatOf(rows, folder);
         } catch (CorruptDataException e) {
             add(Kind.DATA_FILES, String.valueOf(e.getMessage()));
             return;

@@ -45,7 +45,6 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.internal.DiskSetting;
 import org.pinion.spi.datastore.internal.Salvageable;
 import org.pinion.spi.datastore.internal.StoreDisks.State;
-import org.pinion.spi.datastore.internal.StoreFormat;
 import org.pinion.spi.health.Problem;
 
 /** The disks have blocks that the index does not know. */
@@ -214,7 +213,6 @@ class IndexRecoveryTest {
     void format4OpensUnchangedAndGainsItsDescriptionsOnADiskWithoutRoomForACopy() throws IOException {
         test.writeFormat4(disk, 10);
         test.open(test.disk("a", 8)).assertHas(IntStream.range(0, 100));
-        StoreFormat.check(test.store, test.folder, 4);
 
         test.settle();
         loseAndRebuildTheIndex();

@@ -38,7 +38,6 @@ import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.StoreFormat;
 
 class PackConversionTest {
     private TestStore test;
@@ -62,7 +61,6 @@ class PackConversionTest {
         test.writePacks(7, withLengths);
         Map<String, String> before = DiskFaults.fingerprint(files.folder());
         test.open().assertHas(IntStream.range(0, 70));
-        StoreFormat.check(test.store, test.folder, 3);
         assertThat(DiskFaults.fingerprint(files.folder())).isEqualTo(before);
 
         int kills = 0;
@@ -81,7 +79,6 @@ class PackConversionTest {
         assertThat(TestStore.segmentBytes(test.folder)).isEqualTo(70L * STORED);
         test.assertHas(IntStream.range(0, 70));
         TestStore.assertIndexIsConsistent(test.store);
-        assertThatThrownBy(() -> StoreFormat.check(test.store, test.folder, 3)).hasMessageContaining("has format 5");
     }
 
     @Test

@@ -43,7 +43,6 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.StoreFormat;
 import org.pinion.spi.flow.Cursor;
 
 class PackingStoreTest {
@@ -275,16 +274,6 @@ class PackingStoreTest {
         } finally {
             assertThat(Thread.interrupted()).isTrue();
         }
-    }
-
-    @Test
-    void earlierProgramsRefuseTheStoreOnlyFromItsFirstSegmentOn() {
-        store.write(new WriteBatch().put(Space.BLOCKS, key(0), block(0)), Durability.SYNC);
-        StoreFormat.check(store, folder);
-
-        put(1, 2);
-
-        assertThatThrownBy(() -> StoreFormat.check(store, folder)).hasMessageContaining("has format 5");
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -42,7 +43,6 @@ import org.pinion.spi.datastore.internal.DiskSetting;
 import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.datastore.internal.StoreDisks;
 import org.pinion.spi.datastore.internal.StoreFolder;
-import org.pinion.spi.datastore.internal.StoreFormat;
 
 /** A store in {@code index/rocksdb} of a folder, with disks beside it, whose background work the test runs itself. */
 final class TestStore implements AutoCloseable {
@@ -183,7 +183,7 @@ final class TestStore implements AutoCloseable {
         PackFiles files = new PackFiles(folder);
         StoreFolder.create(files.folder());
         WriteBatch batch = new WriteBatch();
-        StoreFormat.mark(batch, 3);
+        batch.put(Space.META, "store/format".getBytes(StandardCharsets.US_ASCII), new byte[] {'3'});
         for (int pack = 1; pack <= packs; pack++) {
             ByteBuffer bytes = ByteBuffer.allocate(10 * BLOCK);
             for (int i = 10 * pack - 10; i < 10 * pack; i++) {
@@ -211,7 +211,7 @@ final class TestStore implements AutoCloseable {
         WriteBatch batch = new WriteBatch();
         SegmentRows.putDisk(batch, identity.id(), disk.folder());
         SegmentRows.putLastNumber(batch, segments);
-        StoreFormat.mark(batch, 4);
+        batch.put(Space.META, "store/format".getBytes(StandardCharsets.US_ASCII), new byte[] {'4'});
 
         for (int number = 1; number <= segments; number++) {
             ByteBuffer bytes = ByteBuffer.allocate(10 * BLOCK);

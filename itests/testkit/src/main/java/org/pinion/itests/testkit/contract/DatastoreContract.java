@@ -84,7 +84,7 @@ public abstract class DatastoreContract extends DatastoreRowsContract {
     void aStoreOfANewerProgramIsRefusedByName() {
         assumeTrue(knowsItsFormat());
         byte[] row = "store/format".getBytes(StandardCharsets.US_ASCII);
-        store.write(new WriteBatch().put(Space.META, row, key('9')), Durability.SYNC);
+        store.write(new WriteBatch().put(Space.META, row, key('9', '9')), Durability.SYNC);
         store.close();
 
         Path where = folder.resolve("store");
@@ -92,9 +92,9 @@ public abstract class DatastoreContract extends DatastoreRowsContract {
                 .isInstanceOfSatisfying(
                         ClusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE))
                 .hasMessageContaining(where.toString())
-                .hasMessageContaining("has format 9")
+                .hasMessageContaining("has format 99")
                 .hasMessageContaining("knows formats up to ");
-        assertThatThrownBy(() -> open(where)).as("it is not left open").hasMessageContaining("has format 9");
+        assertThatThrownBy(() -> open(where)).as("it is not left open").hasMessageContaining("has format 99");
         store = open(folder.resolve("other"));
     }
 
