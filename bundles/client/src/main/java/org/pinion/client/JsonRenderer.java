@@ -76,12 +76,12 @@ public final class JsonRenderer {
         out.writeEndArray();
     }
 
-    private String pin(Pin pin, PinForm form, boolean legacy) {
-        return document(pin, (out, value) -> new PinJsonWriter(offsets::of, legacy).pin(out, value, form));
+    private String pin(Pin pin, PinForm form) {
+        return document(pin, (out, value) -> new PinJsonWriter(offsets::of).pin(out, value, form));
     }
 
     private RecordWriter records() {
-        return new RecordWriter(offsets::of, false);
+        return new RecordWriter(offsets::of);
     }
 
     /** An error. */
@@ -105,45 +105,27 @@ public final class JsonRenderer {
 
     /** A pin that was read from the pin set. */
     public String pin(Pin pin) {
-        return pin(pin, PinForm.STORED, false);
+        return pin(pin, PinForm.STORED);
     }
 
     /** The response to a pin request. */
     public String submitted(Pin pin) {
-        return pin(pin, PinForm.SUBMITTED, false);
-    }
-
-    /** A pin in the shape of IPFS Cluster 0.11. */
-    public String oldPin(Pin pin) {
-        return pin(pin, PinForm.STORED, true);
+        return pin(pin, PinForm.SUBMITTED);
     }
 
     /** The status of a pin. */
     public String status(GlobalPinInfo info) {
-        return document(info, new PinJsonWriter(offsets::of, false)::status);
+        return document(info, new PinJsonWriter(offsets::of)::status);
     }
 
-    /** A status in the shape of IPFS Cluster 0.11. */
-    public String oldStatus(GlobalPinInfo info) {
-        return document(info, new PinJsonWriter(offsets::of, true)::status);
+    /** A stored pin with its size. */
+    public String sizedPin(Sized<Pin> pin) {
+        return document(pin, new PinJsonWriter(offsets::of)::sizedPin);
     }
 
-    /**
-     * A stored pin with its size.
-     *
-     * @param legacy whether it has the shape of IPFS Cluster 0.11
-     */
-    public String sizedPin(Sized<Pin> pin, boolean legacy) {
-        return document(pin, new PinJsonWriter(offsets::of, legacy)::sizedPin);
-    }
-
-    /**
-     * A status with the size of its pin and the progress of fetches.
-     *
-     * @param legacy whether it has the shape of IPFS Cluster 0.11
-     */
-    public String sizedStatus(Sized<GlobalPinInfo> status, boolean legacy) {
-        return document(status, new PinJsonWriter(offsets::of, legacy)::sizedStatus);
+    /** A status with the size of its pin and the progress of fetches. */
+    public String sizedStatus(Sized<GlobalPinInfo> status) {
+        return document(status, new PinJsonWriter(offsets::of)::sizedStatus);
     }
 
     /** Metrics as one array. */

@@ -87,6 +87,6 @@ final class LineUpload<T> extends StreamedBody {
 
     /** The CID and the options; the cluster decides the rest. */
     static void pin(JsonGenerator out, Pin pin) throws IOException {
-        new PinJsonWriter(time -> ZoneOffset.UTC, false).pin(out, Pin.of(pin.cid(), pin.options()), PinForm.STORED);
+        new PinJsonWriter(time -> ZoneOffset.UTC).pin(out, Pin.of(pin.cid(), pin.options()), PinForm.STORED);
     }
 }

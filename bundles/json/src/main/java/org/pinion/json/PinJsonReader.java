@@ -36,7 +36,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 
 /**
- * Reads pins in the current and the legacy shape. As in Go, keys match in any case, unknown keys are skipped, and null
+ * Reads pins, also those of old exports of IPFS Cluster, with CIDs as links and numbers as types. As in Go, keys match in any case, unknown keys are skipped, and null
  * stands for a key that is absent. A reader caches peer IDs and times, so use one for a whole list. Not thread-safe.
  */
 public final class PinJsonReader {

@@ -66,7 +66,6 @@ public final class PinJsonWriter {
     private static final SerializedString TIMESTAMP = new SerializedString("timestamp");
     private static final SerializedString CREATED = new SerializedString("created");
     private static final SerializedString PEER_MAP = new SerializedString("peer_map");
-    private static final SerializedString PEER = new SerializedString("peer");
     private static final SerializedString PEERNAME = new SerializedString("peername");
     private static final SerializedString IPFS_PEER_ID = new SerializedString("ipfs_peer_id");
     private static final SerializedString IPFS_PEER_ADDRESSES = new SerializedString("ipfs_peer_addresses");
@@ -80,20 +79,17 @@ public final class PinJsonWriter {
     private static final SerializedString PLAIN_SUBMITTED = plainOptions(PinForm.SUBMITTED);
 
     private final ValueWriter values;
-    private final boolean legacy;
 
     /**
      * Creates a writer for generators of {@link GoJson}.
      *
      * @param offsets gives the UTC offset in which a time is written
-     * @param legacy whether to write the shapes of IPFS Cluster 0.11: CIDs as links, numeric pin types and fewer keys
      */
-    public PinJsonWriter(Function<Instant, ZoneOffset> offsets, boolean legacy) {
-        this.values = new ValueWriter(offsets, legacy);
-        this.legacy = legacy;
+    public PinJsonWriter(Function<Instant, ZoneOffset> offsets) {
+        this.values = new ValueWriter(offsets);
     }
 
-    /** Writes a pin as one object. The legacy shape is the same in every form. */
+    /** Writes a pin as one object. */
     public void pin(JsonGenerator out, Pin pin, PinForm form) throws IOException {
         out.writeStartObject();
         pinFields(out, pin, form);
@@ -153,24 +149,18 @@ public final class PinJsonWriter {
         key(out, REPLICATION_FACTOR_MAX).writeNumber(options.replicationMax());
         key(out, NAME).writeString(GoJson.wellFormed(options.name()));
         PinMode mode = form == PinForm.EXPORTED ? PinMode.ofDepth(pin.maxDepth()) : options.mode();
-        if (!legacy && out.getPrettyPrinter() == null && mode == PinMode.RECURSIVE && isPlain(options)) {
+        if (out.getPrettyPrinter() == null && mode == PinMode.RECURSIVE && isPlain(options)) {
             out.writeRaw(form == PinForm.SUBMITTED ? PLAIN_SUBMITTED : PLAIN_STORED);
         } else {
             // An update is a copy of a stored pin and has its empty values.
             otherOptions(out, options, mode, form == PinForm.SUBMITTED && isUpdate(pin) ? PinForm.STORED : form);
         }
         values.cid(key(out, CID), pin.cid());
-        if (legacy) {
-            key(out, TYPE).writeNumber(pin.type().bit());
-        } else {
-            key(out, TYPE).writeString(pin.type().text());
-        }
+        key(out, TYPE).writeString(pin.type().text());
         values.peers(key(out, ALLOCATIONS), pin.allocations(), false);
         key(out, MAX_DEPTH).writeNumber(pin.maxDepth());
         values.cid(key(out, REFERENCE), pin.reference());
-        if (!legacy) {
-            values.time(key(out, TIMESTAMP), pin.timestamp());
-        }
+        values.time(key(out, TIMESTAMP), pin.timestamp());
     }
 
     private static boolean isPlain(PinOptions options) {
@@ -187,8 +177,7 @@ public final class PinJsonWriter {
         ByteArrayOutputStream object = new ByteArrayOutputStream();
         try (JsonGenerator out = GoJson.compact(object)) {
             out.writeStartObject();
-            new PinJsonWriter(time -> ZoneOffset.UTC, false)
-                    .otherOptions(out, PinOptions.NONE, PinMode.RECURSIVE, form);
+            new PinJsonWriter(time -> ZoneOffset.UTC).otherOptions(out, PinOptions.NONE, PinMode.RECURSIVE, form);
             out.writeEndObject();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -199,20 +188,14 @@ public final class PinJsonWriter {
 
     private void otherOptions(JsonGenerator out, PinOptions options, PinMode mode, PinForm form) throws IOException {
         boolean exported = form == PinForm.EXPORTED;
-        boolean submitted = form == PinForm.SUBMITTED && !legacy;
-        if (!legacy) {
-            key(out, MODE).writeString(mode.text());
-        }
+        boolean submitted = form == PinForm.SUBMITTED;
+        key(out, MODE).writeString(mode.text());
         ValueWriter.unsigned(key(out, SHARD_SIZE), options.shardSize());
         values.peers(key(out, USER_ALLOCATIONS), exported ? List.of() : options.userAllocations(), true);
-        if (!legacy) {
-            values.time(key(out, EXPIRE_AT), options.expireAt());
-        }
+        values.time(key(out, EXPIRE_AT), options.expireAt());
         ValueWriter.metadata(key(out, METADATA), options.metadata(), !submitted);
         values.cid(key(out, PIN_UPDATE), options.pinUpdate());
-        if (!legacy) {
-            ValueWriter.strings(key(out, ORIGINS), options.origins(), submitted);
-        }
+        ValueWriter.strings(key(out, ORIGINS), options.origins(), submitted);
     }
 
     private static boolean isUpdate(Pin pin) {
@@ -238,21 +221,15 @@ public final class PinJsonWriter {
     private void statusFields(JsonGenerator out, GlobalPinInfo info, Map<PeerId, FetchProgress> progress)
             throws IOException {
         values.cid(key(out, CID), info.cid());
-        if (!legacy) {
-            boolean unknown = info.created() == null;
-            key(out, NAME).writeString(GoJson.wellFormed(info.name()));
-            values.peers(key(out, ALLOCATIONS), info.allocations(), unknown);
-            ValueWriter.strings(key(out, ORIGINS), info.origins(), unknown || isUnpinnedEverywhere(info));
-            values.time(key(out, CREATED), info.created());
-            ValueWriter.metadata(key(out, METADATA), info.metadata(), true);
-        }
+        boolean unknown = info.created() == null;
+        key(out, NAME).writeString(GoJson.wellFormed(info.name()));
+        values.peers(key(out, ALLOCATIONS), info.allocations(), unknown);
+        ValueWriter.strings(key(out, ORIGINS), info.origins(), unknown || isUnpinnedEverywhere(info));
+        values.time(key(out, CREATED), info.created());
+        ValueWriter.metadata(key(out, METADATA), info.metadata(), true);
         key(out, PEER_MAP).writeStartObject();
         for (Map.Entry<PeerId, PeerPinStatus> entry : info.peers().entrySet()) {
             key(out, values.text(entry.getKey())).writeStartObject();
-            if (legacy) {
-                values.cid(key(out, CID), info.cid());
-                key(out, PEER).writeString(values.text(entry.getKey()));
-            }
             peerStatus(out, entry.getValue());
             FetchProgress fetch = progress.get(entry.getKey());
             if (fetch != null) {
@@ -268,19 +245,17 @@ public final class PinJsonWriter {
 
     private void peerStatus(JsonGenerator out, PeerPinStatus status) throws IOException {
         key(out, PEERNAME).writeString(GoJson.wellFormed(status.peername()));
-        if (!legacy && status.ipfsPeerId() != null) {
+        if (status.ipfsPeerId() != null) {
             key(out, IPFS_PEER_ID).writeString(values.text(status.ipfsPeerId()));
         }
-        if (!legacy && !status.ipfsAddresses().isEmpty()) {
+        if (!status.ipfsAddresses().isEmpty()) {
             ValueWriter.strings(key(out, IPFS_PEER_ADDRESSES), status.ipfsAddresses(), false);
         }
-        key(out, STATUS).writeString((legacy ? legacyStatus(status.status()) : status.status()).text());
+        key(out, STATUS).writeString(status.status().text());
         values.time(key(out, TIMESTAMP), status.timestamp());
         key(out, ERROR).writeString(GoJson.wellFormed(status.error()));
-        if (!legacy) {
-            key(out, ATTEMPT_COUNT).writeNumber(status.attemptCount());
-            key(out, PRIORITY_PIN).writeBoolean(status.priorityPin());
-        }
+        key(out, ATTEMPT_COUNT).writeNumber(status.attemptCount());
+        key(out, PRIORITY_PIN).writeBoolean(status.priorityPin());
     }
 
     private static boolean isUnpinnedEverywhere(GlobalPinInfo info) {
@@ -290,15 +265,6 @@ public final class PinJsonWriter {
             }
         }
         return !info.peers().isEmpty();
-    }
-
-    /** Clients of 0.11 fail on a status that they do not know. */
-    private static TrackerStatus legacyStatus(TrackerStatus status) {
-        return switch (status) {
-            case UNEXPECTEDLY_UNPINNED -> TrackerStatus.PIN_ERROR;
-            case SHARDED -> TrackerStatus.REMOTE;
-            default -> status;
-        };
     }
 
     private static JsonGenerator key(JsonGenerator out, SerializedString key) throws IOException {

@@ -40,17 +40,14 @@ import org.pinion.spi.owner.NotRestored;
  */
 public final class RecordWriter {
     private final ValueWriter values;
-    private final boolean legacy;
 
     /**
      * Creates a writer for generators of {@link GoJson}.
      *
      * @param offsets gives the UTC offset in which a time is written
-     * @param legacy whether to write the shapes of IPFS Cluster 0.11
      */
-    public RecordWriter(Function<Instant, ZoneOffset> offsets, boolean legacy) {
-        this.values = new ValueWriter(offsets, legacy);
-        this.legacy = legacy;
+    public RecordWriter(Function<Instant, ZoneOffset> offsets) {
+        this.values = new ValueWriter(offsets);
     }
 
     /** Writes an error with its HTTP status. */
@@ -263,7 +260,7 @@ public final class RecordWriter {
         values.cid(out, entry.cid());
         optional(out, "bytes", entry.bytes());
         optional(out, "size", entry.size());
-        if (!legacy && !entry.allocations().isEmpty()) {
+        if (!entry.allocations().isEmpty()) {
             out.writeFieldName("allocations");
             values.peers(out, entry.allocations(), false);
         }

@@ -31,7 +31,6 @@ final class ValueWriter {
     private static final SerializedString UNSET_TIME = new SerializedString(Rfc3339.UNSET);
 
     private final Function<Instant, ZoneOffset> offsets;
-    private final boolean legacy;
     private final ConversionCache<PeerId, SerializedString> peerTexts =
             new ConversionCache<>(peer -> new SerializedString(peer.toString()));
 
@@ -39,18 +38,13 @@ final class ValueWriter {
     private @Nullable Instant lastTime;
     private byte[] lastTimeText = {};
 
-    ValueWriter(Function<Instant, ZoneOffset> offsets, boolean legacy) {
+    ValueWriter(Function<Instant, ZoneOffset> offsets) {
         this.offsets = offsets;
-        this.legacy = legacy;
     }
 
     void cid(JsonGenerator out, @Nullable Cid cid) throws IOException {
         if (cid == null) {
             out.writeNull();
-        } else if (legacy) {
-            out.writeStartObject();
-            out.writeStringField("/", cid.toString());
-            out.writeEndObject();
         } else {
             byte[] text = cid.toString().getBytes(StandardCharsets.ISO_8859_1);
             out.writeRawUTF8String(text, 0, text.length);

@@ -65,10 +65,10 @@ class PinJsonTest {
                     .origins(List.of(Multiaddr.parse("/ip4/192.0.2.1/tcp/4001")))
                     .build());
 
-    private static String write(Pin pin, PinForm form, boolean legacy) throws IOException {
+    private static String write(Pin pin, PinForm form) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try (JsonGenerator out = GoJson.compact(text)) {
-            new PinJsonWriter(time -> ZoneOffset.ofHours(2), legacy).pin(out, pin, form);
+            new PinJsonWriter(time -> ZoneOffset.ofHours(2)).pin(out, pin, form);
         }
         return text.toString(StandardCharsets.UTF_8);
     }
@@ -86,12 +86,12 @@ class PinJsonTest {
 
     @Test
     void everyFieldSurvivesWritingAndReading() throws IOException {
-        assertThat(read(write(FULL, PinForm.STORED, false))).isEqualTo(FULL);
+        assertThat(read(write(FULL, PinForm.STORED))).isEqualTo(FULL);
     }
 
     @Test
     void aStoredPinHasTheKeysAndEmptyValuesOfIpfsCluster() throws IOException {
-        assertThat(write(named(""), PinForm.STORED, false))
+        assertThat(write(named(""), PinForm.STORED))
                 .isEqualTo("{\"replication_factor_min\":0,\"replication_factor_max\":0,\"name\":\"\","
                         + "\"mode\":\"recursive\",\"shard_size\":0,\"user_allocations\":null,"
                         + "\"expire_at\":\"0001-01-01T00:00:00Z\",\"metadata\":null,\"pin_update\":null,\"origins\":[],"
@@ -101,18 +101,14 @@ class PinJsonTest {
 
     @Test
     void formsDifferInTheirEmptyValues() throws IOException {
-        assertThat(write(named(""), PinForm.SUBMITTED, false)).contains("\"metadata\":{}", "\"origins\":null");
-        assertThat(write(FULL, PinForm.EXPORTED, false))
+        assertThat(write(named(""), PinForm.SUBMITTED)).contains("\"metadata\":{}", "\"origins\":null");
+        assertThat(write(FULL, PinForm.EXPORTED))
                 .contains("\"user_allocations\":null", "\"timestamp\":\"2026-01-02T05:04:05.12+02:00\"");
     }
 
     @Test
-    void theLegacyShapeHasLinksAndANumericTypeAndIsReadBack() throws IOException {
-        String json = write(FULL, PinForm.STORED, true);
-        assertThat(json)
-                .contains("\"cid\":{\"/\":\"" + CID + "\"}", "\"type\":16")
-                .doesNotContain("timestamp", "origins", "mode");
-        Pin pin = read(json);
+    void anOldExportWithLinksAndANumericTypeIsRead() throws IOException {
+        Pin pin = read("{\"cid\":{\"/\":\"" + CID + "\"},\"type\":16,\"reference\":{\"/\":\"" + OTHER + "\"}}");
         assertThat(pin.cid()).isEqualTo(CID);
         assertThat(pin.type()).isEqualTo(PinType.SHARD);
         assertThat(pin.reference()).isEqualTo(OTHER);
@@ -120,15 +116,15 @@ class PinJsonTest {
 
     @Test
     void textIsEscapedAsGoEscapesIt() throws IOException {
-        assertThat(write(named("<&>\u001f\u2028ä\uD83D\uDE00"), PinForm.STORED, false))
+        assertThat(write(named("<&>\u001f\u2028ä\uD83D\uDE00"), PinForm.STORED))
                 .contains("\"name\":\"\\u003c\\u0026\\u003e\\u001f\\u2028ä\uD83D\uDE00\"");
     }
 
     @Test
     void surrogatePairsSurviveInLongTextAndUnpairedSurrogatesAreReplaced() throws IOException {
         String name = "a" + "\uD83D\uDE00".repeat(5000);
-        assertThat(write(named(name), PinForm.STORED, false)).contains(name);
-        assertThat(write(named("\uDE00x\uD83D"), PinForm.STORED, false)).contains("\"\uFFFDx\uFFFD\"");
+        assertThat(write(named(name), PinForm.STORED)).contains(name);
+        assertThat(write(named("\uDE00x\uD83D"), PinForm.STORED)).contains("\"\uFFFDx\uFFFD\"");
     }
 
     @Test
@@ -139,7 +135,7 @@ class PinJsonTest {
         GlobalPinInfo info = new GlobalPinInfo(CID, cut, List.of(), List.of(), null, new TreeMap<>(), peers);
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try (JsonGenerator out = GoJson.compact(text)) {
-            new PinJsonWriter(time -> ZoneOffset.UTC, false).status(out, info);
+            new PinJsonWriter(time -> ZoneOffset.UTC).status(out, info);
             RecordWriter.error(out, 400, cut);
         }
 

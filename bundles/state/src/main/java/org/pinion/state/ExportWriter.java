@@ -33,7 +33,7 @@ final class ExportWriter implements AutoCloseable {
     ExportWriter(OutputStream out, ZoneId zone, Privacy privacy) throws IOException {
         this.privacy = privacy;
         json = GoJson.compact(out);
-        pins = new PinJsonWriter(zone.getRules()::getOffset, false);
+        pins = new PinJsonWriter(zone.getRules()::getOffset);
     }
 
     void write(Pin pin) throws IOException {

@@ -37,11 +37,8 @@ import org.pinion.spi.http.AccessSettings.Authentication;
 public final class UnauthenticatedListeners {
     private static final String CREDENTIALS = "basic_auth_credentials";
     private static final Set<String> WRITABLE = Set.of("api.restapi", "api.pinsvcapi", "api.ipfsproxy", "api.kuborpc");
-    private static final List<String> ADDRESS_PROPERTIES = List.of(
-            "http.listen.multiaddress",
-            "legacy.http.listen.multiaddress",
-            "libp2p.listen.multiaddress",
-            "listen.multiaddress");
+    private static final List<String> ADDRESS_PROPERTIES =
+            List.of("http.listen.multiaddress", "libp2p.listen.multiaddress", "listen.multiaddress");
 
     private UnauthenticatedListeners() {}
 

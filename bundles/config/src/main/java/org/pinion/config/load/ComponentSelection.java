@@ -55,11 +55,8 @@ public final class ComponentSelection {
             "allocator.balanced");
 
     /** The properties that count as listen addresses in a section without a schema. */
-    private static final List<String> LISTENING = List.of(
-            "http.listen.multiaddress",
-            "legacy.http.listen.multiaddress",
-            "listen.multiaddress",
-            "listen.multiaddresses");
+    private static final List<String> LISTENING =
+            List.of("http.listen.multiaddress", "listen.multiaddress", "listen.multiaddresses");
 
     private final LoadedConfig loaded;
     private final DaemonFlags flags;

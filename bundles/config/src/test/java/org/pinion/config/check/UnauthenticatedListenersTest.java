@@ -50,7 +50,6 @@ class UnauthenticatedListenersTest {
     @ParameterizedTest
     @CsvSource({
         "restapi,http_listen_multiaddress,/ip4/0.0.0.0/tcp/1,true",
-        "restapi,legacy_http_listen_multiaddress,/ip4/10.0.0.1/tcp/1,true",
         "pinsvcapi,http_listen_multiaddress,/ip6/::/tcp/1,true",
         "ipfsproxy,listen_multiaddress,/dns4/peer.example/tcp/1,true",
         "kuborpc,listen_multiaddress,/ip4/0.0.0.0/tcp/1,true",

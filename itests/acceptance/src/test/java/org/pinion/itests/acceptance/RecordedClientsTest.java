@@ -34,7 +34,7 @@ import org.pinion.itests.testkit.TestPeer;
 
 /**
  * Clients of others. Their requests were recorded byte for byte, with the answers that they accepted; {@code …} in an
- * answer stands for what differs between peers. Where Node is there, the JavaScript clients run themselves, too.
+ * answer stands for what differs between peers. Where Node is there, the JavaScript client runs itself, too.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @UsesSinglePeer(faultless = true)
@@ -45,13 +45,10 @@ class RecordedClientsTest {
     static Path folder;
 
     private static TestPeer peer;
-    private static int legacyPort;
 
     @BeforeAll
     static void configure(SinglePeer single) {
-        legacyPort = TestPeer.freePort();
-        peer = single.reset(json -> json.withObject("/api/restapi")
-                .put("legacy_http_listen_multiaddress", "/ip4/127.0.0.1/tcp/" + legacyPort));
+        peer = single.reset(json -> {});
     }
 
     @Test
@@ -62,8 +59,7 @@ class RecordedClientsTest {
                 String request = row.get("request").asText();
                 String name = row.get("client").asText() + ": "
                         + request.lines().findFirst().orElse("");
-                int port = name.startsWith("ipfs-cluster-api") ? legacyPort : peer.apiPort();
-                Wire.Answer answer = Wire.send(port, request.getBytes(StandardCharsets.UTF_8));
+                Wire.Answer answer = Wire.send(peer.apiPort(), request.getBytes(StandardCharsets.UTF_8));
                 assertThat(answer.status())
                         .as(name + "\n" + answer.body())
                         .isEqualTo(row.get("status").asInt());
@@ -80,19 +76,10 @@ class RecordedClientsTest {
 
     @Test
     @Order(2)
-    void theJavaScriptClientsWorkWhereNodeIsThere() {
+    void theJavaScriptClientWorksWhereNodeIsThere() {
         Path work = folder.resolve("node");
-        // the second client does not name all that it needs
-        NodePackages.installOrSkip(
-                "JavaScript clients against a running peer",
-                work,
-                "@nftstorage/ipfs-cluster@5.0.1",
-                "ipfs-cluster-api@0.0.9",
-                "debug",
-                "is-stream@1");
+        NodePackages.installOrSkip("JavaScript clients against a running peer", work, "@nftstorage/ipfs-cluster@5.0.1");
         assertThat(node(work, "nftstorage.mjs", "http://127.0.0.1:" + peer.apiPort() + "/"))
-                .isEqualTo("ok\n");
-        assertThat(node(work, "ipfs-cluster-api.cjs", "127.0.0.1", Integer.toString(legacyPort)))
                 .isEqualTo("ok\n");
     }
 

@@ -151,7 +151,6 @@ class RoleMatrixTest {
 
     private static void serveAllApis(ObjectNode json) {
         String rpc = "/ip4/127.0.0.1/tcp/" + RPC_PORT;
-        json.withObject("/api/restapi").put("legacy_http_listen_multiaddress", freeAddress());
         json.withObject("/api/pinsvcapi").put("http_listen_multiaddress", freeAddress());
         json.withObject("/api/kuborpc").put("listen_multiaddress", rpc);
         json.withObject("/api/ipfsproxy")
@@ -223,7 +222,6 @@ class RoleMatrixTest {
                 .filteredOn(route -> route.api().equals("restapi"))
                 .extracting(RoleMatrixTest::listedName)
                 .isSubsetOf(listedRoles().keySet());
-        assertThat(rolesOf("restapi.legacy")).isEqualTo(rolesOf("restapi"));
     }
 
     private static boolean issuesTokens(Declared route) {

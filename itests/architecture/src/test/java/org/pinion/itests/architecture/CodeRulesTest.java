@@ -184,7 +184,7 @@ class CodeRulesTest {
                 .that()
                 .resideInAPackage(PROGRAMS)
                 .should()
-                .callMethodWhere(call("org.pinion.client.(TextRenderer|JsonRenderer)", "(pin|submitted|status|oldPin)"))
+                .callMethodWhere(call("org.pinion.client.(TextRenderer|JsonRenderer)", "(pin|submitted|status)"))
                 .check(code);
     }
 

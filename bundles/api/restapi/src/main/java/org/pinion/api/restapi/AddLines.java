@@ -32,7 +32,7 @@ final class AddLines implements AutoCloseable {
 
     AddLines(Exchange exchange) {
         this.exchange = exchange;
-        pending = Replies.buffer(exchange, LINE_BYTES);
+        pending = new JsonBuffer(LINE_BYTES);
     }
 
     /** The body of the request, for reading into arrays. */

@@ -278,7 +278,7 @@ final class AddRoutes {
     private CompletionStage<Void> streamAndWait(
             Exchange exchange, PartSource source, AddRequest call, AddLines lines, Duration timeout)
             throws IOException {
-        JsonBuffer held = Replies.buffer(exchange, LINE_BYTES);
+        JsonBuffer held = new JsonBuffer(LINE_BYTES);
         Cid root;
         try (lines) {
             root = call.run(source, added -> {
@@ -310,7 +310,7 @@ final class AddRoutes {
 
     private CompletionStage<Void> collect(
             Exchange exchange, PartSource source, AddRequest call, @Nullable Duration wait) throws IOException {
-        JsonBuffer all = Replies.buffer(exchange, LINE_BYTES);
+        JsonBuffer all = new JsonBuffer(LINE_BYTES);
         AddOutput output = added -> {
             if (all.size() > MAX_BUFFERED_BYTES) {
                 throw new ClusterException(

@@ -179,7 +179,7 @@ final class BulkResponse {
     private JsonBuffer begin(long line, @Nullable Cid cid) {
         JsonBuffer json = out.buffer().raw("{\"line\":").number(line);
         if (cid != null) {
-            JsonRecords.cid(json.raw(",\"cid\":"), cid);
+            json.raw(",\"cid\":").quoted(cid.toString());
         }
         return json;
     }

@@ -46,7 +46,6 @@ final class JsonBuffer {
     }
 
     private final ZoneId zone;
-    private final boolean legacy;
     private final OutputStream appender = new OutputStream() {
         @Override
         public void write(int value) {
@@ -67,30 +66,12 @@ final class JsonBuffer {
     private @Nullable RecordWriter records;
 
     JsonBuffer(int capacity) {
-        this(capacity, false);
-    }
-
-    /**
-     * An empty buffer.
-     *
-     * @param legacy whether records take the shapes of the 0.11 era
-     */
-    JsonBuffer(int capacity, boolean legacy) {
-        this(capacity, LOCAL, legacy);
+        this(capacity, LOCAL);
     }
 
     JsonBuffer(int capacity, ZoneId zone) {
-        this(capacity, zone, false);
-    }
-
-    private JsonBuffer(int capacity, ZoneId zone, boolean legacy) {
         this.bytes = new byte[capacity];
         this.zone = zone;
-        this.legacy = legacy;
-    }
-
-    boolean isLegacy() {
-        return legacy;
     }
 
     int size() {
@@ -211,18 +192,18 @@ final class JsonBuffer {
         return this;
     }
 
-    /** The writer of pins, in this buffer's zone and shape. */
+    /** The writer of pins, in this buffer's zone. */
     PinJsonWriter pins() {
         if (pins == null) {
-            pins = new PinJsonWriter(zone.getRules()::getOffset, legacy);
+            pins = new PinJsonWriter(zone.getRules()::getOffset);
         }
         return pins;
     }
 
-    /** The writer of other records, in this buffer's zone and shape. */
+    /** The writer of other records, in this buffer's zone. */
     RecordWriter records() {
         if (records == null) {
-            records = new RecordWriter(zone.getRules()::getOffset, legacy);
+            records = new RecordWriter(zone.getRules()::getOffset);
         }
         return records;
     }

@@ -32,9 +32,7 @@ record JsonHandlerAdapter(Endpoint endpoint, JsonHandler handler, Executors exec
     private static final Duration STREAM_START_LIMIT = Duration.ofMinutes(2);
 
     @Override
-    public CompletionStage<Void> handle(Exchange request) throws Exception {
-        // The shapes of the 0.11 era exist only for the built-in endpoints.
-        Exchange exchange = Legacy.unwanted(request);
+    public CompletionStage<Void> handle(Exchange exchange) throws Exception {
         try {
             Object result = handler.respond(new CheckedCall(endpoint, exchange));
             if (endpoint.response().isLines()) {

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.PinForm;
 import org.pinion.json.RecordWriter;
@@ -82,14 +81,6 @@ final class JsonRecords {
     }
 
     static void graph(JsonBuffer out, ConnectGraph graph) {
-        if (out.isLegacy()) {
-            out.raw("{\"ClusterID\":").quoted(graph.clusterId().toString());
-            out.raw(",\"ipfs_links\":").object(graph.ipfsLinks(), JsonRecords::peers);
-            out.raw(",\"cluster_links\":").object(graph.clusterLinks(), JsonRecords::peers);
-            out.raw(",\"cluster_to_ipfs\":").object(graph.clusterToIpfs(), JsonBuffer::peer);
-            out.raw('}');
-            return;
-        }
         out.raw("{\"cluster_id\":").quoted(graph.clusterId().toString());
         out.raw(",\"id_to_peername\":").object(graph.peernames(), JsonBuffer::string);
         out.raw(",\"ipfs_links\":").object(graph.ipfsLinks(), JsonRecords::peers);
@@ -165,16 +156,6 @@ final class JsonRecords {
 
     static void names(JsonBuffer out, Collection<String> names) {
         out.array(names, JsonBuffer::string);
-    }
-
-    static void cid(JsonBuffer out, @Nullable Cid cid) {
-        if (cid == null) {
-            out.raw("null");
-        } else if (out.isLegacy()) {
-            out.raw("{\"/\":").quoted(cid.toString()).raw('}');
-        } else {
-            out.quoted(cid.toString());
-        }
     }
 
     private static void peers(JsonBuffer out, List<PeerId> peers) {

@@ -38,8 +38,8 @@ final class LineWriter {
     LineWriter(Exchange exchange, Executors executors) {
         this.exchange = exchange;
         this.executors = executors;
-        this.filling = Replies.buffer(exchange, CHUNK_BYTES + SPARE_BYTES);
-        this.other = Replies.buffer(exchange, CHUNK_BYTES + SPARE_BYTES);
+        this.filling = new JsonBuffer(CHUNK_BYTES + SPARE_BYTES);
+        this.other = new JsonBuffer(CHUNK_BYTES + SPARE_BYTES);
         this.lastLineNanos = executors.nanoTime();
     }
 

@@ -134,10 +134,7 @@ final class PeerRoutes {
         boolean keepSecrets = flag(exchange, "keep-secrets");
         if (flag(exchange, "progress")) {
             return Replies.lines(
-                    executors,
-                    Legacy.unwanted(exchange),
-                    removals.get().start(peer, force, keepSecrets),
-                    PeerRoutes::progress);
+                    executors, exchange, removals.get().start(peer, force, keepSecrets), PeerRoutes::progress);
         }
         if (!force && !keepSecrets) {
             return peers.call(all -> all.remove(peer)).thenCompose(done -> Replies.empty(exchange));

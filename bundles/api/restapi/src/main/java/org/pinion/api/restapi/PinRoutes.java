@@ -340,7 +340,7 @@ final class PinRoutes implements AutoCloseable {
 
     private CompletionStage<Void> respond(
             Exchange exchange, Cid cid, @Nullable Duration wait, Consumer<JsonBuffer> pin) {
-        JsonBuffer out = Replies.buffer(exchange, DOCUMENT_BYTES);
+        JsonBuffer out = new JsonBuffer(DOCUMENT_BYTES);
         pin.accept(out);
         exchange.header("Content-Type", "application/json");
         return storage.respond(exchange, cid, wait, out.raw('\n'));

@@ -56,7 +56,6 @@ public final class RestApi implements HttpApi {
     private final PeerEndpoints endpoints;
     private volatile HttpSettings settings;
     private volatile AccessSettings access;
-    private final Slot legacy = new Slot();
     private final Slot remote = new Slot();
 
     /** Checks the section. */
@@ -84,10 +83,8 @@ public final class RestApi implements HttpApi {
     }
 
     private void openExtraListeners(Map<String, Object> section) {
-        Optional<HttpApi> wantedLegacy = RestSettings.legacy(section, reader).map(own -> new Legacy(this, own));
         Optional<HttpApi> wantedRemote =
                 RestSettings.remote(section, reader).map(own -> SelfSignedListener.of(this, own));
-        legacy.set(wantedLegacy);
         remote.set(wantedRemote);
     }
 
@@ -112,7 +109,6 @@ public final class RestApi implements HttpApi {
 
     @Deactivate
     synchronized void close() {
-        legacy.set(Optional.empty());
         remote.set(Optional.empty());
     }
 

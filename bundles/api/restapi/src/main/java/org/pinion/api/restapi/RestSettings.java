@@ -43,14 +43,6 @@ final class RestSettings {
         return reader.read(RestApi.PID, section);
     }
 
-    /**
-     * The settings of the listeners that answer in the shapes of the 0.11 era, if there are some: those of the API itself
-     * at other addresses, without a libp2p host.
-     */
-    static Optional<HttpSettings> legacy(Map<String, ?> section, HttpSettingsReader reader) {
-        return at("legacy_http_listen_multiaddress", section, reader);
-    }
-
     /** The settings of the listeners with the self-signed certificate, if there are any. */
     static Optional<HttpSettings> remote(Map<String, ?> section, HttpSettingsReader reader) {
         String file = HttpSettings.Tls.selfSigned(Path.of("")).certificate().toString();

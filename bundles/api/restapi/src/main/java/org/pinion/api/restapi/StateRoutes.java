@@ -122,10 +122,9 @@ final class StateRoutes {
                         .rawOf(StateRoutes::compact));
     }
 
-    /** In the present shapes, whoever asks: the text is there to be read again. */
     private CompletionStage<Void> export(Exchange exchange) {
         BiConsumer<JsonBuffer, Pin> pinLine = pinLine();
-        return Replies.lines(executors, Legacy.unwanted(exchange), pinset.get().list(null), pinLine);
+        return Replies.lines(executors, exchange, pinset.get().list(null), pinLine);
     }
 
     private BiConsumer<JsonBuffer, Pin> pinLine() {
@@ -139,10 +138,7 @@ final class StateRoutes {
         BiConsumer<JsonBuffer, Pin> pinLine = pinLine();
         PinState pins = state.get();
         return Replies.lines(
-                executors,
-                Legacy.unwanted(exchange),
-                pinsThenRecords(exports.get().snapshot(() -> pins.list(null))),
-                (out, line) -> {
+                executors, exchange, pinsThenRecords(exports.get().snapshot(() -> pins.list(null))), (out, line) -> {
                     if (line instanceof Pin pin) {
                         pinLine.accept(out, pin);
                     } else {

@@ -82,7 +82,7 @@ final class StatusRoutes {
         return Stream.concat(syncs().stream(), statuses().stream()).toList();
     }
 
-    /** Routes of the 0.11 era, accepted in both shapes: what this peer remembers is compared with its IPFS node first. */
+    /** Routes of IPFS Cluster 0.11: what this peer remembers is compared with its IPFS node first. */
     static List<Declaration<StatusRoutes>> syncs() {
         return List.of(
                 Endpoint.post(

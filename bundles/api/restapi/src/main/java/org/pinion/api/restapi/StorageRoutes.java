@@ -72,8 +72,7 @@ final class StorageRoutes implements AutoCloseable {
                 .rawOf(StorageRoutes::stream));
     }
 
-    private CompletionStage<Void> stream(Exchange request) {
-        Exchange exchange = Legacy.unwanted(request);
+    private CompletionStage<Void> stream(Exchange exchange) {
         Cid cid = PinRoutes.hash(exchange);
         Duration timeout = WaitParameters.timeout(exchange);
         // A request that the quota has refused has no pin, but its user has to learn the reason.
@@ -158,7 +157,7 @@ final class StorageRoutes implements AutoCloseable {
     }
 
     private static CompletionStage<Void> line(Exchange exchange, Consumer<JsonBuffer> content) {
-        JsonBuffer out = Replies.buffer(exchange, LINE_BYTES);
+        JsonBuffer out = new JsonBuffer(LINE_BYTES);
         content.accept(out);
         return exchange.write(out.raw('\n').view());
     }

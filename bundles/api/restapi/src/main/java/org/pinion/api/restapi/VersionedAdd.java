@@ -79,7 +79,7 @@ final class VersionedAdd implements ContentAdds.SwitchListener {
         this.exchange = exchange;
         this.executors = executors;
         this.beginResponse = beginResponse;
-        held = Replies.buffer(exchange, LINE_BYTES);
+        held = new JsonBuffer(LINE_BYTES);
         sentNanos = executors.nanoTime();
     }
 

@@ -43,37 +43,39 @@ class RestSettingsTest {
     };
 
     @Test
-    void listenersOfTheOldShapesHaveTheSameSettingsAtTheirAddresses() {
+    void remoteListenersHaveTheSameSettingsAtTheirAddresses() {
         Map<String, Object> section = Map.of(
                 "http.listen.multiaddress",
                 "/ip4/127.0.0.1/tcp/1",
-                "legacy.http.listen.multiaddress",
+                "remote.listen.multiaddress",
                 new String[] {"/ip4/127.0.0.1/tcp/2"},
                 "libp2p.listen.multiaddress",
                 new String[] {"/ip4/127.0.0.1/tcp/3"},
                 "idle.timeout",
                 "4s");
         RestSettings.of(section, reader);
-        assertThat(RestSettings.legacy(section, reader)).isPresent();
+        assertThat(RestSettings.remote(section, reader)).isPresent();
         assertThat(read.get(0)).isEqualTo(section);
         Map<String, Object> expected = Map.of(
                 "http.listen.multiaddress",
                 List.of("/ip4/127.0.0.1/tcp/2"),
-                "legacy.http.listen.multiaddress",
-                section.get("legacy.http.listen.multiaddress"),
+                "remote.listen.multiaddress",
+                section.get("remote.listen.multiaddress"),
                 "idle.timeout",
                 "4s");
-        assertThat(read.get(1)).isEqualTo(expected);
+        assertThat(Map.<String, Object>copyOf(read.get(1)))
+                .containsAllEntriesOf(expected)
+                .doesNotContainKey("libp2p.listen.multiaddress");
     }
 
     @Test
-    void withoutAddressesNobodyAnswersInTheOldShapes() {
+    void withoutAddressesThereIsNoRemoteListener() {
         for (Object none : List.of("", List.of(), new String[0])) {
-            assertThat(RestSettings.legacy(Map.of("legacy.http.listen.multiaddress", none), reader))
+            assertThat(RestSettings.remote(Map.of("remote.listen.multiaddress", none), reader))
                     .isEmpty();
         }
-        assertThat(RestSettings.legacy(Map.of(), reader)).isEmpty();
-        assertThatThrownBy(() -> RestSettings.legacy(Map.of("legacy.http.listen.multiaddress", "nowhere"), reader))
-                .hasMessageStartingWith("error parsing restapi.legacy_http_listen_multiaddress");
+        assertThat(RestSettings.remote(Map.of(), reader)).isEmpty();
+        assertThatThrownBy(() -> RestSettings.remote(Map.of("remote.listen.multiaddress", "nowhere"), reader))
+                .hasMessageStartingWith("error parsing restapi.remote_listen_multiaddress");
     }
 }

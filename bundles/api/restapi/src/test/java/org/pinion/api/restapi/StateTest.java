@@ -75,12 +75,20 @@ class StateTest {
     }
 
     @Test
-    void thePinSetIsSavedInThePresentShapesWhoeverAsks() throws IOException {
+    void thePinSetIsSaved() throws IOException {
         assertThat(api.ask("GET", "/state")).startsWith("HTTP/1.1 204");
         hold(CID, "one");
-        assertThat(api.ask("GET", "/state", "Accept: " + Legacy.MEDIA_TYPE))
-                .contains("\"cid\":\"" + CID + "\",\"type\":\"pin\"")
-                .doesNotContain("{\"/\":");
+        assertThat(api.ask("GET", "/state")).contains("\"cid\":\"" + CID + "\",\"type\":\"pin\"");
+    }
+
+    @Test
+    void syncComparesTheStateWithTheNode() throws IOException {
+        hold(CID, "one");
+        assertThat(api.ask("POST", "/pins/" + CID + "/sync?local=true")).contains("{\"cid\":\"" + CID + "\"");
+        assertThat(api.ask("POST", "/pins/sync")).startsWith("HTTP/1.1 204");
+        assertThat(api.cluster.reconciled).isEqualTo(2);
+        assertThat(api.ask("POST", "/pins/bad/sync")).startsWith("HTTP/1.1 400");
+        assertThat(api.ask("GET", "/pins/sync")).startsWith("HTTP/1.1 400");
     }
 
     @Test

@@ -24,9 +24,7 @@ public enum Encoding {
     /** For programs. */
     JSON("json"),
     /** Lists as tables. */
-    TABLE("table"),
-    /** The shapes of the 0.11 era. */
-    OLD_JSON("json-v0");
+    TABLE("table");
 
     private final String text;
 
@@ -36,12 +34,8 @@ public enum Encoding {
 
     /** The option that chooses one. */
     public static Option option() {
-        return Option.text(
-                        "text",
-                        "output format: text, json, table, or json-v0 (the JSON of version 0.11)",
-                        "encoding",
-                        "enc")
-                .such(List.of("text", "json", "table", "json-v0"));
+        return Option.text("text", "output format: text, json or table", "encoding", "enc")
+                .such(List.of("text", "json", "table"));
     }
 
     /** The one of that name; null if there is none. */
@@ -56,6 +50,6 @@ public enum Encoding {
 
     /** Whether programs read it. */
     public boolean isJson() {
-        return this == JSON || this == OLD_JSON;
+        return this == JSON;
     }
 }

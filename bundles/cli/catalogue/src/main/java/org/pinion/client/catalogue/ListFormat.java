@@ -30,7 +30,6 @@ import org.pinion.spi.flow.Cursor;
  *
  * @param text prints one as text
  * @param json prints one as JSON
- * @param oldJson prints one in the form of the 0.11 era
  * @param header names of the columns of a table
  * @param cells rows for one item, each with a cell per column
  * @param keys what can be sorted by
@@ -38,7 +37,6 @@ import org.pinion.spi.flow.Cursor;
 record ListFormat<T>(
         Function<T, String> text,
         Function<T, String> json,
-        Function<T, String> oldJson,
         List<String> header,
         Function<T, List<List<String>>> cells,
         Map<String, Function<T, String>> keys) {
@@ -72,20 +70,16 @@ record ListFormat<T>(
 
     /** An item as text or JSON. */
     String form(CommandRun call, T item) {
-        return switch (call.encoding()) {
-            case JSON -> json.apply(item);
-            case OLD_JSON -> oldJson.apply(item);
-            case TEXT, TABLE -> text.apply(item);
-        };
+        return (call.encoding().isJson() ? json : text).apply(item);
     }
 
     /** Prints everything and closes the cursor. */
     void showAll(CommandRun call, Cursor<T> all) {
         try (Cursor<T> rows = all.map(call::unlessInterrupted)) {
-            switch (call.isForPeople() ? Encoding.TABLE : call.encoding()) {
-                case TABLE -> table(call, sorted(call, rows));
-                case OLD_JSON -> array(call, sorted(call, rows));
-                case TEXT, JSON -> print(call, rows);
+            if (call.isForPeople() || call.encoding() == Encoding.TABLE) {
+                table(call, sorted(call, rows));
+            } else {
+                print(call, rows);
             }
         }
     }
@@ -175,15 +169,6 @@ record ListFormat<T>(
         return shown.stream()
                 .map(column -> ReadableValues.of(column, RowPrinter.line(line.get(header.indexOf(column))), call.now()))
                 .toList();
-    }
-
-    private void array(CommandRun call, Cursor<T> rows) {
-        String between = "[\n";
-        for (T row = rows.next(); row != null; row = rows.next()) {
-            call.print(between + oldJson.apply(row).stripTrailing());
-            between = ",\n";
-        }
-        call.print(between.equals("[\n") ? "[]\n" : "\n]\n");
     }
 
     private static <E> Comparator<E> order(CommandRun call, Function<E, String> key) {

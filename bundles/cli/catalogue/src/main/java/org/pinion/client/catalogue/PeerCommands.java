@@ -198,7 +198,6 @@ final class PeerCommands {
         return new ListFormat<>(
                 call.text()::peer,
                 call.json()::peer,
-                call.json()::peer,
                 TableRows.PEER,
                 peer -> TableRows.peer(peer, leader),
                 Map.of("id", peer -> peer.id().toString(), "name", PeerInfo::peername, "version", PeerInfo::version));

@@ -364,7 +364,6 @@ final class PinCommands {
         return new ListFormat<>(
                 call.text()::pin,
                 call.json()::pin,
-                call.json()::oldPin,
                 TableRows.PIN,
                 TableRows::pin,
                 Map.of(

@@ -50,8 +50,7 @@ final class SizeListings {
     static ListFormat<Sized<Pin>> pins(CommandRun call, ListFormat<Pin> plain) {
         return new ListFormat<>(
                 call.text()::sizedPin,
-                pin -> call.json().sizedPin(pin, false),
-                pin -> call.json().sizedPin(pin, true),
+                call.json()::sizedPin,
                 inserted(plain.header(), 2, SIZE),
                 pin -> List.of(inserted(plain.cells().apply(pin.item()).get(0), 2, TextRenderer.size(pin.size()))),
                 keys(plain));
@@ -61,8 +60,7 @@ final class SizeListings {
     static ListFormat<Sized<GlobalPinInfo>> statuses(CommandRun call, ListFormat<GlobalPinInfo> plain) {
         return new ListFormat<>(
                 call.text()::sizedStatus,
-                status -> call.json().sizedStatus(status, false),
-                status -> call.json().sizedStatus(status, true),
+                call.json()::sizedStatus,
                 statusRow(plain.header(), SIZE, "fetched"),
                 SizeListings::statusRows,
                 keys(plain));

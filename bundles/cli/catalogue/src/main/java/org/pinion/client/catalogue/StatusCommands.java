@@ -107,7 +107,6 @@ final class StatusCommands {
         return new ListFormat<>(
                 call.text()::status,
                 call.json()::status,
-                call.json()::oldStatus,
                 TableRows.STATUS,
                 TableRows::status,
                 Map.of(

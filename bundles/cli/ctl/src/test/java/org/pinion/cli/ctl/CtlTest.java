@@ -419,22 +419,6 @@ class CtlTest {
     }
 
     @Test
-    void oldShapesAreForTheToolsOfThatTime() {
-        bench.answer("GET /allocations", pin(CID, "a", NONE));
-        bench.answer("GET /pins", status(CID, "unexpectedly_unpinned"));
-        assertThat(bench.run("--enc", "json-v0", "pin", "ls")).isZero();
-        assertThat(bench.out)
-                .startsWith("[\n{")
-                .contains("\"/\": \"" + CID + "\"", "\"type\": 2,")
-                .endsWith("}\n]\n");
-        assertThat(bench.run("--enc", "json-v0", "status")).isZero();
-        assertThat(bench.out).contains("\"peer\": \"" + A + "\"", "\"status\": \"pin_error\"");
-        bench.answer("GET /allocations", "");
-        assertThat(bench.run("--enc", "json-v0", "pin", "ls")).isZero();
-        assertThat(bench.out).isEqualTo("[]\n");
-    }
-
-    @Test
     void syncFallsBackToStatusOnServersThatDoNotKnowIt() {
         bench.answer("GET /pins", "");
         bench.answer("GET /pins/" + CID, status(CID, "pinned"));

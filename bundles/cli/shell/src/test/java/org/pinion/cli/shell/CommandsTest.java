@@ -455,9 +455,8 @@ class CommandsTest {
                         line -> assertThat(line).startsWith(TWO),
                         line -> assertThat(line).startsWith(ONE));
         assertThat(peer.run("status", "--sort", "name", "--reverse")).startsWith(ONE);
-        assertThat(peer.run("pin-ls", "--enc", "json-v0")).startsWith("[\n{").contains("\"/\": \"" + ONE + "\"");
         assertThat(peer.complete("cluster:pin-ls --sort n")).containsExactly("name");
-        assertThat(peer.complete("cluster:id --enc js")).containsExactly("json", "json-v0");
+        assertThat(peer.complete("cluster:id --enc js")).containsExactly("json");
         assertThatThrownBy(() -> peer.run("pin-ls", "--sort", "colour")).hasMessageContaining("one of [added, cid,");
     }
 
