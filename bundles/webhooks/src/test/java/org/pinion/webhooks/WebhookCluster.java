@@ -172,7 +172,7 @@ final class WebhookCluster implements AutoCloseable {
                 case "members" -> peers.stream().map(peer -> peer.id).toList();
                 case "live" ->
                     peers.stream()
-                            .map(peer -> new PeerNames.Member(peer.id, true, true, true, false, true))
+                            .map(peer -> new PeerNames.Member(peer.id, true, true, false, true))
                             .toList();
                 case "offline" -> List.of();
                 case "name" -> arguments[0].toString();

@@ -132,7 +132,7 @@ public final class PinsetDigests {
         return !local.part(ClusterConfig.class).get().share().isAll();
     }
 
-    /** Asks the peers at once. Peers of IPFS Cluster and of earlier releases have no digest, and list all their pins. */
+    /** Asks the peers at once. Peers of IPFS Cluster have no digest, and list all their pins. */
     Map<PeerId, Report> compare(Collection<PeerId> peers) {
         Map<PeerId, Report> reports = new LinkedHashMap<>();
         peers.forEach(peer -> reports.put(peer, Report.ALL_PINS));

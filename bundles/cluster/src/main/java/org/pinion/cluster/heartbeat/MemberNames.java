@@ -103,13 +103,10 @@ final class MemberNames implements PeerNames {
     }
 
     private static Member member(MemberState state, PingValue value, boolean full) {
-        MemberProfile profile = value.profile();
-        boolean writes = state.writes();
         return new Member(
                 state.peer(),
-                writes,
-                writes && profile.controls(),
-                profile.repins(),
+                state.writes(),
+                value.profile().repins(),
                 full,
                 !value.problems().containsKey(ProblemCodes.IPFS_AWAY));
     }

@@ -29,7 +29,6 @@ import org.pinion.toolkit.internal.RemovalState;
  * @param cluster {@value #RAFT}, or {@value #CRDT} and the cluster's name; empty if not announced
  * @param role whether the peer writes to the pin set
  * @param repins whether the peer reallocates the pins of failed peers
- * @param controls whether the peer runs a replica controller and is no follower; announced under any consensus
  * @param authenticates whether the peer's APIs enforce users and roles; announced under any consensus
  * @param jobs the shared jobs that the peer offers to run; null if its release announces none
  * @param settings a digest of the settings that members compare; empty if not announced
@@ -41,7 +40,6 @@ public record MemberProfile(
         String cluster,
         Role role,
         boolean repins,
-        boolean controls,
         boolean authenticates,
         @Nullable List<String> jobs,
         String settings,
@@ -57,42 +55,33 @@ public record MemberProfile(
         jobs = jobs == null ? null : List.copyOf(jobs);
     }
 
-    /** The profile of a peer without a replica controller. */
-    public MemberProfile(String cluster, Role role, boolean repins) {
-        this(cluster, role, repins, false);
-    }
-
     /** The profile of a peer that has no users. */
-    public MemberProfile(String cluster, Role role, boolean repins, boolean controls) {
-        this(cluster, role, repins, controls, false, null, "", "", "", false);
+    public MemberProfile(String cluster, Role role, boolean repins) {
+        this(cluster, role, repins, false, null, "", "", "", false);
     }
 
     public MemberProfile withAuthentication(boolean inUse) {
-        return new MemberProfile(cluster, role, repins, controls, inUse, jobs, settings, run, removals, issuesReceipts);
+        return new MemberProfile(cluster, role, repins, inUse, jobs, settings, run, removals, issuesReceipts);
     }
 
     public MemberProfile withJobs(List<String> offers) {
-        return new MemberProfile(
-                cluster, role, repins, controls, authenticates, offers, settings, run, removals, issuesReceipts);
+        return new MemberProfile(cluster, role, repins, authenticates, offers, settings, run, removals, issuesReceipts);
     }
 
     MemberProfile withSettings(String digest) {
-        return new MemberProfile(
-                cluster, role, repins, controls, authenticates, jobs, digest, run, removals, issuesReceipts);
+        return new MemberProfile(cluster, role, repins, authenticates, jobs, digest, run, removals, issuesReceipts);
     }
 
     MemberProfile withReceipts(boolean issues) {
-        return new MemberProfile(cluster, role, repins, controls, authenticates, jobs, settings, run, removals, issues);
+        return new MemberProfile(cluster, role, repins, authenticates, jobs, settings, run, removals, issues);
     }
 
     MemberProfile withRun(String id) {
-        return new MemberProfile(
-                cluster, role, repins, controls, authenticates, jobs, settings, id, removals, issuesReceipts);
+        return new MemberProfile(cluster, role, repins, authenticates, jobs, settings, id, removals, issuesReceipts);
     }
 
     MemberProfile withRemovals(String digest) {
-        return new MemberProfile(
-                cluster, role, repins, controls, authenticates, jobs, settings, run, digest, issuesReceipts);
+        return new MemberProfile(cluster, role, repins, authenticates, jobs, settings, run, digest, issuesReceipts);
     }
 
     /** The digest of a peer's settings, which only has to reveal accidental differences; empty for null. */
@@ -130,12 +119,12 @@ public record MemberProfile(
     }
 
     /** The profile of a peer with these settings; {@code cluster} is as in the record. */
-    static MemberProfile of(String cluster, ClusterSettings settings, boolean hasController) {
+    static MemberProfile of(String cluster, ClusterSettings settings) {
         if (cluster.isEmpty()) {
-            return new MemberProfile("", Role.UNKNOWN, false, hasController && !settings.followerMode());
+            return UNKNOWN;
         }
         return settings.followerMode()
                 ? new MemberProfile(cluster, Role.FOLLOWER, false)
-                : new MemberProfile(cluster, Role.WRITER, !settings.disableRepinning(), hasController);
+                : new MemberProfile(cluster, Role.WRITER, !settings.disableRepinning());
     }
 }

@@ -32,7 +32,6 @@ import org.pinion.spi.informer.Informer.Reading;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.placement.ReplicaController;
 import org.pinion.toolkit.internal.RemovalState;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
@@ -50,7 +49,6 @@ final class PingPublisher {
     private final Part<Monitor> monitor;
     private final Part<IpfsConnector> ipfs;
     private final Part<Datastore> datastore;
-    private final Part<ReplicaController> controller;
     private final Part<ApiAuthentication> authentication;
     private final Part<PolicySettings> settings;
     private final Part<RemovalState> removals;
@@ -65,7 +63,6 @@ final class PingPublisher {
     private volatile List<String> jobs = List.of();
     private Duration scheduled = Duration.ZERO;
     private boolean started;
-    private boolean announcedController;
     private boolean announcedReceipts;
     private String announcedCluster = "";
 
@@ -79,7 +76,6 @@ final class PingPublisher {
         monitor = peer.part(Monitor.class);
         ipfs = peer.part(IpfsConnector.class);
         datastore = peer.part(Datastore.class);
-        controller = peer.part(ReplicaController.class);
         authentication = peer.part(ApiAuthentication.class);
         settings = peer.part(PolicySettings.class);
         removals = peer.part(RemovalState.class);
@@ -110,9 +106,7 @@ final class PingPublisher {
                 republishAfterSwap();
                 if (config.now() != null && !interval().equals(scheduled)) {
                     job.wake();
-                } else if (announcedController != (controller.now() != null)
-                        || announcedReceipts != receipts.isIssuing()
-                        || hasChangedCluster()) {
+                } else if (announcedReceipts != receipts.isIssuing() || hasChangedCluster()) {
                     publishPing();
                 }
             }
@@ -170,7 +164,6 @@ final class PingPublisher {
 
     private void publishPing() {
         announcedCluster = members.ownCluster();
-        announcedController = controller.now() != null;
         announcedReceipts = receipts.isIssuing();
         String value = PingValue.of(peername(), node.current(), problems.forPings())
                 .withReachability(problems.reachability())
@@ -201,7 +194,7 @@ final class PingPublisher {
         ApiAuthentication authentication = this.authentication.now();
         return config == null
                 ? MemberProfile.UNKNOWN.withRun(runId)
-                : MemberProfile.of(members.ownCluster(), config.settings(), announcedController)
+                : MemberProfile.of(members.ownCluster(), config.settings())
                         .withAuthentication(authentication != null && authentication.isInUse())
                         .withJobs(jobs)
                         .withReceipts(announcedReceipts)

@@ -64,7 +64,6 @@ public record PingValue(
     private static final String CLUSTER_KEY = '"' + CLUSTER + "\":";
     private static final String ROLE = "role";
     private static final String REPINNING = "repinning";
-    private static final String CONTROLLER = "controller";
     private static final String AUTHENTICATION = "authentication";
     private static final String RECEIPTS = "receipts";
     private static final String JOBS = "jobs";
@@ -154,9 +153,6 @@ public record PingValue(
                     comma(out).append('"').append(ROLE).append("\":"),
                     profile.role().text());
             text(comma(out).append('"').append(REPINNING).append("\":"), profile.repins() ? ON : "off");
-        }
-        if (profile.controls()) {
-            text(comma(out).append('"').append(CONTROLLER).append("\":"), ON);
         }
         if (profile.authenticates()) {
             text(comma(out).append('"').append(AUTHENTICATION).append("\":"), ON);
@@ -274,7 +270,6 @@ public record PingValue(
             String cluster = "";
             MemberProfile.Role role = MemberProfile.Role.UNKNOWN;
             boolean repins = false;
-            boolean controls = false;
             boolean authenticates = false;
             boolean receipts = false;
             List<String> jobs = null;
@@ -296,7 +291,6 @@ public record PingValue(
                     case CLUSTER -> cluster = cut(values.get(0));
                     case ROLE -> role = MemberProfile.Role.of(values.get(0));
                     case REPINNING -> repins = values.get(0).equals(ON);
-                    case CONTROLLER -> controls = values.get(0).equals(ON);
                     case RECEIPTS -> receipts = values.get(0).equals(ON);
                     case JOBS -> jobs = values;
                     case RUN -> run = cut(values.get(0));
@@ -316,8 +310,7 @@ public record PingValue(
                     problems,
                     since,
                     reachability,
-                    new MemberProfile(
-                            cluster, role, repins, controls, authenticates, jobs, settings, run, removals, receipts));
+                    new MemberProfile(cluster, role, repins, authenticates, jobs, settings, run, removals, receipts));
         }
 
         private List<String> values() {

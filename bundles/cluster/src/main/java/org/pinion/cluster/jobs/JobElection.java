@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -39,18 +38,13 @@ final class JobElection {
      * Ranks the peers for a job.
      *
      * @param writers the live members that may write, sorted by ID
-     * @param offers what each announces; peers of IPFS Cluster and of earlier releases have no entry
+     * @param offers what each announces; peers of IPFS Cluster have no entry
      */
     static List<List<PeerId>> rank(
             String job, ManagedJob.Sharing sharing, List<Member> writers, Map<PeerId, List<String>> offers) {
         Comparator<Member> fitness = Comparator.comparing(Member::full).thenComparing(sharing.preference());
-        // An earlier release knows no offers, so it does the job only if it is the first of all.
-        Optional<Member> earlier = writers.stream()
-                .filter(sharing.earlierRunners())
-                .min(fitness.thenComparing(Member::peer))
-                .filter(first -> !offers.containsKey(first.peer()));
-        Predicate<Member> healthy = member -> earlier.filter(member::equals).isPresent()
-                || offers.getOrDefault(member.peer(), List.of()).contains(job);
+        Predicate<Member> healthy =
+                member -> offers.getOrDefault(member.peer(), List.of()).contains(job);
         SortedMap<Member, List<PeerId>> tiers = new TreeMap<>(
                 Comparator.comparing((Member member) -> !healthy.test(member)).thenComparing(fitness));
         writers.stream()

@@ -29,6 +29,7 @@ import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.consensus.internal.NamedCluster;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
@@ -46,6 +47,7 @@ final class CrdtRemovals {
     private final RemovalNotices notices;
     private final Part<NamedCluster> crdt;
     private final Part<PeerNames> names;
+    private final Part<PeerEvacuation> evacuation;
     private final Queries queries;
 
     private record Ability(boolean able) {}
@@ -61,12 +63,15 @@ final class CrdtRemovals {
         this.notices = notices;
         crdt = peer.part(NamedCluster.class);
         names = peer.part(PeerNames.class);
+        evacuation = peer.part(PeerEvacuation.class);
         queries = new Queries(peer.parts());
     }
 
     /** From now on, removes the members that ask for it. */
     void answer(BiFunction<PeerId, Leave, Cursor<PeerRemoval.Progress>> removal) {
-        queries.answer(CAN_REMOVE, (caller, request) -> new Ability(covers(caller) && canRecord()));
+        queries.answer(
+                CAN_REMOVE,
+                (caller, request) -> new Ability(covers(caller) && canRecord() && evacuation.now() != null));
         queries.answerWithStream(LEAVE, removal::apply);
     }
 
@@ -80,7 +85,7 @@ final class CrdtRemovals {
             return Optional.empty();
         }
         List<PeerId> others = names.get().live().stream()
-                .filter(member -> member.controls() && !member.peer().equals(self))
+                .filter(member -> member.writes() && !member.peer().equals(self))
                 .map(PeerNames.Member::peer)
                 .toList();
         return queries.askUntil(others, CAN_REMOVE, Query.EMPTY, Ability::able).stream()

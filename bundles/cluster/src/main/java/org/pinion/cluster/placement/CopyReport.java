@@ -31,7 +31,7 @@ import org.pinion.spi.placement.CopyState;
 /**
  * What one peer reports about one pin, reduced to what a survey needs. It is part of the response to {@code pins.copies}.
  *
- * @param state the name of a {@link CopyState}, or {@code UNAVAILABLE}, which earlier releases read as unknown
+ * @param state the name of a {@link CopyState}, or {@code UNAVAILABLE}
  * @param checked false if the peer did not respond or could not ask its IPFS node
  * @param listed whether the peer's pin set has the pin
  * @param created the timestamp of its version in seconds since 1970; 0 if there is none

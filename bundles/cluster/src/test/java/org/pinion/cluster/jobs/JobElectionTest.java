@@ -25,18 +25,16 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.ManagedJob;
 
-/** The choice in a cluster whose second peer runs an earlier release. */
+/** The choice in a cluster whose second peer runs IPFS Cluster, and therefore offers nothing. */
 class JobElectionTest {
     private final List<PeerId> ids =
             IntStream.rangeClosed(1, 3).mapToObj(TrackerFakes::peer).sorted().toList();
 
-    private PeerId elected(boolean earlierReleaseRunsIt, int firstLive, String... offerOfTheFirst) {
+    private PeerId elected(String... offerOfTheFirst) {
         List<PeerNames.Member> writers = ids.stream()
-                .skip(firstLive)
-                .map(id -> new PeerNames.Member(id, true, true, true, false, true))
+                .map(id -> new PeerNames.Member(id, true, true, false, true))
                 .toList();
-        ManagedJob.Sharing sharing = new ManagedJob.Sharing(
-                true, false, true, Comparator.comparingInt(member -> 0), member -> earlierReleaseRunsIt);
+        ManagedJob.Sharing sharing = new ManagedJob.Sharing(true, false, true, Comparator.comparingInt(member -> 0));
         return JobElection.rank(
                         "a", sharing, writers, Map.of(ids.get(0), List.of(offerOfTheFirst), ids.get(2), List.of("a")))
                 .get(0)
@@ -44,15 +42,9 @@ class JobElectionTest {
     }
 
     @Test
-    void anEarlierReleaseKeepsAJobForWhichItElectsItself() {
-        assertThat(elected(true, 1)).isEqualTo(ids.get(1));
-        assertThat(elected(true, 0, "a")).isEqualTo(ids.get(0));
-    }
-
-    @Test
-    void noJobIsLeftToAnEarlierReleaseThatWouldLeaveItToAnother() {
-        assertThat(elected(true, 0, "a!")).isEqualTo(ids.get(2));
-        assertThat(elected(true, 0)).isEqualTo(ids.get(2));
-        assertThat(elected(false, 1)).isEqualTo(ids.get(2));
+    void theFirstPeerThatOffersAJobAndDoesNotFailRunsIt() {
+        assertThat(elected("a")).isEqualTo(ids.get(0));
+        assertThat(elected("a!")).isEqualTo(ids.get(2));
+        assertThat(elected()).isEqualTo(ids.get(2));
     }
 }

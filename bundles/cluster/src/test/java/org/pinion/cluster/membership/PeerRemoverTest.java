@@ -413,7 +413,7 @@ class PeerRemoverTest {
                         Map.of(
                                 "live",
                                 none -> Stream.of(SELF, B)
-                                        .map(peer -> new PeerNames.Member(peer, true, true, true, false, true))
+                                        .map(peer -> new PeerNames.Member(peer, true, true, false, true))
                                         .toList())));
         List<String> queries = respondToQueries(able);
 
@@ -433,6 +433,10 @@ class PeerRemoverTest {
         records.setUnavailable("no records");
         assertThat(query(B, "members.can-remove")).containsExactly(Map.of("able", false));
         records.setUnavailable(null);
+        PeerEvacuation evacuation = fakes.services.part(PeerEvacuation.class).get();
+        fakes.services.remove(PeerEvacuation.class);
+        assertThat(query(B, "members.can-remove")).containsExactly(Map.of("able", false));
+        fakes.services.put(PeerEvacuation.class, evacuation);
         assertThat(query(B, "members.can-remove")).containsExactly(Map.of("able", true));
 
         query(B, "members.leave");

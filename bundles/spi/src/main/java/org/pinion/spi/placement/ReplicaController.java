@@ -37,9 +37,6 @@ public interface ReplicaController {
         return false;
     }
 
-    /** As {@link org.pinion.spi.query.PeerNames#wasRemoved}. */
-    boolean wasRemoved(PeerId peer);
-
     /** Makes the controller on this peer look for work soon. */
     void wake();
 }

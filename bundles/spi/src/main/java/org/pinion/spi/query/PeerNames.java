@@ -65,10 +65,9 @@ public interface PeerNames {
      *
      * @param peer its ID
      * @param writes whether this peer trusts it and it has not announced that it is a follower
-     * @param controls whether it writes and runs a replica controller
      * @param repairs whether it announces that {@code disable_repinning} is off
      * @param full whether it has no free space
      * @param ipfsUp false if it reports that its IPFS node does not respond
      */
-    record Member(PeerId peer, boolean writes, boolean controls, boolean repairs, boolean full, boolean ipfsUp) {}
+    record Member(PeerId peer, boolean writes, boolean repairs, boolean full, boolean ipfsUp) {}
 }

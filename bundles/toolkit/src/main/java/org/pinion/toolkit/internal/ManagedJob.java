@@ -15,7 +15,6 @@ package org.pinion.toolkit.internal;
 
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.pinion.json.model.jobs.JobState;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.query.PeerNames;
@@ -53,12 +52,6 @@ public interface ManagedJob {
      * @param failing whether its steps keep failing, or did so a short while ago
      * @param needsConsensus whether the consensus must have caught up
      * @param preference orders equally healthy peers
-     * @param earlierRunners the peers of an earlier release that run it
      */
-    record Sharing(
-            boolean offered,
-            boolean failing,
-            boolean needsConsensus,
-            Comparator<PeerNames.Member> preference,
-            Predicate<PeerNames.Member> earlierRunners) {}
+    record Sharing(boolean offered, boolean failing, boolean needsConsensus, Comparator<PeerNames.Member> preference) {}
 }

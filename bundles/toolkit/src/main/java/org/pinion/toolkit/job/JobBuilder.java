@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
@@ -48,7 +47,6 @@ public final class JobBuilder {
     boolean writes = true;
     BooleanSupplier offered = () -> true;
     Comparator<PeerNames.Member> preference = Comparator.comparingInt(member -> 0);
-    Predicate<PeerNames.Member> earlierRunners = member -> false;
     Runnable onAssignment = () -> {};
 
     @Nullable
@@ -117,15 +115,6 @@ public final class JobBuilder {
     /** Orders the peers that are equally healthy, the best first. All peers must arrive at the same order. It must not block. */
     public JobBuilder prefer(Comparator<PeerNames.Member> order) {
         preference = order;
-        return this;
-    }
-
-    /**
-     * Selects the peers that announce no jobs but run this {@link JobScope#ONE_PEER} job in their earlier release, and choose its peer
-     * in the same order. By default no work is left to such peers.
-     */
-    public JobBuilder alsoRunBy(Predicate<PeerNames.Member> earlierRelease) {
-        earlierRunners = earlierRelease;
         return this;
     }
 

@@ -272,8 +272,7 @@ final class JobRunner implements Job, JobRun, ManagedJob {
             return Optional.empty();
         }
         boolean offered = started && absent().isEmpty() && options.offered.getAsBoolean();
-        return Optional.of(new Sharing(
-                offered, history.isOnProbation(), options.writes, options.preference, options.earlierRunners));
+        return Optional.of(new Sharing(offered, history.isOnProbation(), options.writes, options.preference));
     }
 
     @Override

@@ -36,7 +36,7 @@ public final class PeerOutcome<R> {
     public enum Kind {
         /** The peer sent a valid response. */
         ANSWERED,
-        /** The peer runs IPFS Cluster or an earlier release, or the bundle that answers is stopped. */
+        /** The peer runs IPFS Cluster, or the bundle that answers is stopped. */
         UNSUPPORTED,
         /** The peer is offline, was silent for the timeout, or does not trust this one. It may have acted on the request. */
         UNREACHABLE,

@@ -125,7 +125,7 @@ final class RevocationDelayTest {
         @Override
         public List<Member> live() {
             return members().stream()
-                    .map(peer -> new Member(peer, true, true, true, false, true))
+                    .map(peer -> new Member(peer, true, true, false, true))
                     .toList();
         }
 

@@ -138,7 +138,7 @@ class GatewayScopeTest implements PeerQueries, PeerNames {
 
     @Override
     public List<PeerNames.Member> live() {
-        return alive ? List.of(new PeerNames.Member(OTHER, true, true, true, false, true)) : List.of();
+        return alive ? List.of(new PeerNames.Member(OTHER, true, true, false, true)) : List.of();
     }
 
     @Override

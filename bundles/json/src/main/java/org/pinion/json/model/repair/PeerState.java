@@ -51,25 +51,4 @@ public record PeerState(
         return new PeerState(
                 peer, name, state, online, false, message, null, null, null, null, null, null, null, null, null, null);
     }
-
-    /** This state with another message. */
-    public PeerState withMessage(String text) {
-        return new PeerState(
-                peer,
-                name,
-                state,
-                online,
-                safeToRemove,
-                text,
-                drainId,
-                pinsTotal,
-                pinsLeft,
-                bytesTotal,
-                bytesLeft,
-                secondsLeft,
-                pinsUnderReplicated,
-                pinsBlocked,
-                example,
-                holdReason);
-    }
 }

@@ -67,7 +67,7 @@ final class FailureSurvey implements Cursor<SurveyedPin> {
     private final Cursor<GlobalPinInfo> statuses;
     private final Set<PeerId> unanswered = ConcurrentHashMap.newKeySet();
 
-    /** Peers of IPFS Cluster and of earlier releases. */
+    /** Peers of IPFS Cluster and those without this bundle. */
     private final Set<PeerId> withoutInspector = ConcurrentHashMap.newKeySet();
 
     private final Deque<SurveyedPin> ready = new ArrayDeque<>();

@@ -175,7 +175,7 @@ final class ClusterSpace implements PeerSpaces, AllocationFilter {
         }
     }
 
-    /** For IPFS Cluster and earlier releases, which are held to this peer's mark. */
+    /** For peers of IPFS Cluster and those without this bundle, which are held to this peer's mark. */
     private @Nullable Current estimated(Metric metric, long nowUnixNanos) {
         long free;
         try {

@@ -77,7 +77,7 @@ final class FailurePollJob {
 
     /** A refusal may only mean that the deputy had not admitted this peer yet. Once it has, each would leave the control to the other. */
     private void askDeputyAgain(JobRun run) {
-        watch.deputy().ifPresent(deputy -> {
+        controller.deputy().ifPresent(deputy -> {
             try {
                 page(deputy, 0);
                 watch.acceptedByDeputy();
@@ -101,7 +101,7 @@ final class FailurePollJob {
             long interval = parts.config.get().settings().pinRecoverInterval().toNanos();
             nextRoundNanos = now + interval + parts.executors.random().nextLong(1 + interval / 2);
             run.progress("");
-            watch.deputy().ifPresent(deputy -> due.putIfAbsent(deputy, 0L));
+            controller.deputy().ifPresent(deputy -> due.putIfAbsent(deputy, 0L));
             status.holders().stream()
                     .filter(status.cluster().online()::contains)
                     .sorted()
@@ -124,7 +124,7 @@ final class FailurePollJob {
                 due.put(peer, skip + PAGE);
             }
         } catch (ClusterException e) {
-            if (e.code() == ErrorCode.FORBIDDEN && watch.deputy().equals(Optional.of(peer))) {
+            if (e.code() == ErrorCode.FORBIDDEN && controller.deputy().equals(Optional.of(peer))) {
                 watch.refusedByDeputy();
                 controller.reconsider();
             }

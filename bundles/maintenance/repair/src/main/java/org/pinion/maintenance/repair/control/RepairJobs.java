@@ -49,7 +49,6 @@ import org.pinion.spi.exec.Lane;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.MoveSource;
 import org.pinion.spi.placement.ReplicaController;
-import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -128,7 +127,6 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
                 // Without a quorum a controller still has to report why moves are held.
                 .withoutConsensus()
                 .prefer(watch.preference())
-                .alsoRunBy(PeerNames.Member::controls)
                 .onAssignment(peers::retryNow)
                 .build(this::work);
         // Without cluster records, only the peer that removes another knows of its drain.
@@ -342,6 +340,13 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
         return reports.isEmpty() && idle;
     }
 
+    /** The peer that controls if this one does not. */
+    Optional<PeerId> deputy() {
+        return control.candidates().stream()
+                .filter(peer -> !peer.equals(parts.self))
+                .findFirst();
+    }
+
     /** The latest status. */
     public ControllerStatus status() {
         return status;
@@ -376,12 +381,6 @@ public final class RepairJobs implements ReplicaController, AutoCloseable {
     public boolean isRetired(PeerId peer) {
         Departure state = states.of(peer);
         return state != null && state.retired();
-    }
-
-    @Override
-    public boolean wasRemoved(PeerId peer) {
-        PeerNames members = parts.names.now();
-        return members != null && members.wasRemoved(peer);
     }
 
     @Override

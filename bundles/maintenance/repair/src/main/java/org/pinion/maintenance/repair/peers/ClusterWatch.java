@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -212,16 +211,6 @@ public final class ClusterWatch {
         return settings.isWithinHours(parts.executors.clock().instant())
                 ? ""
                 : "outside the hours " + settings.hours() + " UTC (maintenance.repair.hours)";
-    }
-
-    /** The peer that controls if this one does not. It may run an earlier release, which offers no job. Any thread. */
-    public Optional<PeerId> deputy() {
-        return parts.names.get().live().stream()
-                .filter(member -> member.controls() && !member.peer().equals(parts.self))
-                .min(Comparator.comparing(PeerNames.Member::full)
-                        .thenComparing(preference())
-                        .thenComparing(PeerNames.Member::peer))
-                .map(PeerNames.Member::peer);
     }
 
     /** Notes that the deputy does not trust this peer, so that it takes itself for the controller and is right. Any thread. */

@@ -32,7 +32,7 @@ public record Departure(boolean retired, long id, boolean removal) {
         return state() + " " + id + (removal ? " removal" : "");
     }
 
-    /** Fails for a state that this release does not know. */
+    /** Fails for an unknown state. */
     static Departure decode(String text) {
         List<String> words = List.of(text.split(" ", -1));
         if (words.size() < 2

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.PeerId;
@@ -79,7 +80,7 @@ class ClusterWatchTest extends ControllerFixture {
     private PeerNames.Member member(PeerId peer) {
         boolean writes = !followers.contains(peer);
         return new PeerNames.Member(
-                peer, writes, writes, !notRepairing.contains(peer), full.contains(peer), !nodeDown.contains(peer));
+                peer, writes, !notRepairing.contains(peer), full.contains(peer), !nodeDown.contains(peer));
     }
 
     private void ping(PeerId peer) {
@@ -232,14 +233,12 @@ class ClusterWatchTest extends ControllerFixture {
     }
 
     @Test
-    void theDeputyPreferablyHasSpaceRepairsAndStays() {
-        followers.add(B);
-        assertThat(watch.deputy()).contains(C);
+    void aPeerThatRepairsIsPreferredAndThenOneThatStays() {
+        notRepairing.add(B);
         states.set(C, new Departure(false, 1, false));
-        assertThat(watch.deputy()).contains(D);
-        notRepairing.add(D);
-        full.add(E);
-        assertThat(watch.deputy()).contains(C);
+        assertThat(Stream.of(B, C, D).map(this::member).sorted(watch.preference()))
+                .map(PeerNames.Member::peer)
+                .containsExactly(D, C, B);
     }
 
     @Test
