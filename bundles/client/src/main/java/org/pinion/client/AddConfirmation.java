@@ -23,7 +23,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.adder.AddOutput.Added;
 
 /**
- * Confirms an add whose result a proxy may have dropped. Peers of IPFS Cluster and of earlier Pinion releases report a failed add
+ * Confirms an add whose result a proxy may have dropped. Peers of IPFS Cluster report a failed add
  * only in a trailer, so the proof of success is that the last line names the root, and that the root is in the pin set.
  */
 final class AddConfirmation {

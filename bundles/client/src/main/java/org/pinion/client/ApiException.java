@@ -62,7 +62,7 @@ public final class ApiException extends RuntimeException {
 
     /**
      * Whether the route belongs to a feature that the peer has not installed. The message names that feature. Its first words are part
-     * of the protocol, because peers and clients of 0.1.0 have no other sign of it.
+     * of the protocol.
      */
     public boolean isAbsentFeature() {
         return code == 404 && String.valueOf(getMessage()).startsWith("this request needs the feature ");

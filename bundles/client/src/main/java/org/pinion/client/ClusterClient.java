@@ -61,8 +61,7 @@ import org.pinion.spi.state.SearchText;
  * there. Closing a cursor early gives up its connection; closing the client ends every call that is under way on any
  * thread.
  */
-public final class ClusterClient extends ClusterTopics
-        implements PeerCalls, PinCalls, StatusCalls, HealthCalls, AutoCloseable {
+public final class ClusterClient extends ClusterTopics implements AutoCloseable {
     private final HttpTransport http;
 
     /** A client that connects when it is used. */
@@ -116,15 +115,23 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** The peer that answers. */
-    @Override
     public PeerInfo id() {
         return http.one("GET", "/id", PeerRecords::peer);
     }
 
     /** Its version. */
-    @Override
     public String version() {
         return http.one("GET", "/version", in -> ApiRecords.field(in, "version"));
+    }
+
+    /**
+     * Fails with code 501 unless the peer runs this release of Pinion or a later one. Call it before a request with a parameter that IPFS
+     * Cluster would ignore.
+     *
+     * @param ability completes "this peer cannot" in the error
+     */
+    public void requirePinion(String ability) {
+        http.release().requirePinion(ability);
     }
 
     /** A token for the user of this client, to be used in place of the password. */
@@ -141,7 +148,6 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** All peers, as they answer; those that could not be reached come last, with an error. */
-    @Override
     public Cursor<PeerInfo> peers() {
         return http.stream("GET", "/peers", PeerRecords::peer);
     }
@@ -152,19 +158,20 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Lets a peer in. */
-    @Override
     public PeerInfo addPeer(PeerId peer) {
         byte[] body = ("{\"peer_id\":\"" + peer + "\"}").getBytes(StandardCharsets.UTF_8);
         return http.post("/peers", body, PeerRecords::peer);
     }
 
     /** Ends a peer's membership. */
-    @Override
     public void removePeer(PeerId peer) {
         http.none("DELETE", "/peers/" + peer);
     }
 
-    @Override
+    /**
+     * Ends a peer's membership and reports progress, as {@link PeerRemoval#start} does. The removal has succeeded when the
+     * cursor ends without a failure. Peers of IPFS Cluster report nothing and drain nothing.
+     */
     public Cursor<PeerRemoval.Progress> removePeer(PeerId peer, boolean force) {
         return removePeer(peer.toString(), force);
     }
@@ -183,14 +190,17 @@ public final class ClusterClient extends ClusterTopics
                 PeerRecords::removal);
     }
 
-    @Override
+    /** What differs between the settings of the contacted peer and another's, and should not. Pinion only. */
     public List<SettingDifference> compareSettings(PeerId peer) {
         List<SettingDifference> all = new ArrayList<>();
         http.stream("GET", "/config/diff/" + peer, ApiRecords::difference).forEach(all::add);
         return all;
     }
 
-    @Override
+    /**
+     * The configuration to publish for followers of this cluster; it contains the cluster secret. Pinion only. Fails under Raft
+     * and when everybody is trusted.
+     */
     public FollowerTemplate followerTemplate() {
         return http.postDirect("/config/follower-template", ApiRecords::followerTemplate);
     }
@@ -200,7 +210,6 @@ public final class ClusterClient extends ClusterTopics
      *
      * @param path begins with {@code /ipfs/}, {@code /ipns/} or {@code /ipld/}
      */
-    @Override
     public Pin pin(String path, PinOptions options) {
         return http.one("POST", "/pins" + encodePath(path) + "?" + Queries.of(options), PinRecords::pin);
     }
@@ -216,13 +225,11 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Removes the pin that a path leads to; it is returned as it was. */
-    @Override
     public Pin unpin(String path) {
         return http.one("DELETE", "/pins" + encodePath(path), PinRecords::pin);
     }
 
     /** A pin of the shared set. */
-    @Override
     public Pin allocation(Cid cid) {
         return http.one("GET", "/allocations/" + cid, PinRecords::pin);
     }
@@ -232,13 +239,11 @@ public final class ClusterClient extends ClusterTopics
      *
      * @param filter comma list of types; empty or {@code all} for all
      */
-    @Override
     public Cursor<Pin> allocations(String filter) {
         return http.stream("GET", "/allocations?filter=" + encode(filter), PinRecords::pin);
     }
 
-    /** The peer leaves them out. One of IPFS Cluster or of an earlier release sends all pins. */
-    @Override
+    /** As {@link #allocations(String)}, without the pins whose owners are all of one kind, such as {@code object}. */
     public Cursor<Pin> allocationsExcept(String filter, String ownerKind) {
         return http.stream(
                 "GET", "/allocations?filter=" + encode(filter) + "&except-owner=" + encode(ownerKind), PinRecords::pin);
@@ -249,7 +254,7 @@ public final class ClusterClient extends ClusterTopics
         allocations(filter).forEach(each);
     }
 
-    @Override
+    /** Pins that meet conditions, in the order of their CIDs. A peer of IPFS Cluster sends all pins. */
     public Cursor<Pin> allocations(PinQuery query) {
         return allocations(query, Page.ALL);
     }
@@ -292,8 +297,7 @@ public final class ClusterClient extends ClusterTopics
         return http.upload("/bulk/unpin", new LineUpload<>(cids, LineUpload::cid), sender, ApiRecords::result);
     }
 
-    /** Peers of the reference have the same text under another address. */
-    @Override
+    /** The whole pin set as {@code state export} writes it, in pieces of whole lines. IPFS Cluster has that text at another route. */
     public Cursor<String> exportState() {
         try {
             return http.text("/state");
@@ -305,8 +309,7 @@ public final class ClusterClient extends ClusterTopics
         }
     }
 
-    /** The text is sent whole on the caller's thread before the answer is read. */
-    @Override
+    /** Imports saved pins, which are sent whole on the caller's thread. Read the cursor to its end; its last value is the result. Pinion only. */
     public Cursor<PinsetImport.Progress> importState(InputStream pins, PinsetImport.Wishes wishes) {
         String target =
                 "/state?replace=" + wishes.replace() + "&partial=" + wishes.partial() + "&dry-run=" + wishes.dryRun();
@@ -351,7 +354,7 @@ public final class ClusterClient extends ClusterTopics
         }
     }
 
-    @Override
+    /** Compacts the history that the peer stores. Pinion under CRDT only. */
     public HistoryReport compactState(boolean dryRun, boolean force) {
         return http.one("POST", "/state/compact?dry-run=" + dryRun + "&force=" + force, NodeRecords::compacted);
     }
@@ -370,13 +373,11 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Status of a CID. */
-    @Override
     public GlobalPinInfo status(Cid cid, boolean local) {
         return http.one("GET", "/pins/" + cid + "?local=" + local + "&offline=true", PinRecords::status);
     }
 
     /** Status of several CIDs. */
-    @Override
     public Cursor<GlobalPinInfo> statuses(List<Cid> cids, boolean local) {
         String list = cids.stream().map(Cid::toString).collect(Collectors.joining(","));
         // A peer takes an empty list for all pins.
@@ -391,7 +392,6 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Status of all pins with one of the statuses in a comma list; empty = all. */
-    @Override
     public Cursor<GlobalPinInfo> statusAll(String filter, boolean local) {
         String query = "?local=" + local + "&filter=" + encode(filter) + "&cids=";
         return http.stream("GET", "/pins" + query, PinRecords::status);
@@ -402,7 +402,7 @@ public final class ClusterClient extends ClusterTopics
         statusAll(filter, local).forEach(each);
     }
 
-    @Override
+    /** Status of those pins that meet conditions, in the order of their CIDs. A peer of IPFS Cluster sends all pins. */
     public Cursor<GlobalPinInfo> statusAll(PinQuery query, String filter, boolean local) {
         return statusAll(query, Page.ALL, filter, local);
     }
@@ -415,13 +415,11 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Tries a CID again. */
-    @Override
     public GlobalPinInfo recover(Cid cid, boolean local) {
         return http.one("POST", "/pins/" + cid + "/recover?local=" + local, PinRecords::status);
     }
 
     /** Tries everything again that failed; tells what was queued. */
-    @Override
     public Cursor<GlobalPinInfo> recoverAll(boolean local) {
         return http.stream("POST", "/pins/recover?local=" + local, PinRecords::status);
     }
@@ -432,7 +430,6 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Compares the status of a CID with the IPFS nodes; servers without that call are asked for the status alone. */
-    @Override
     public GlobalPinInfo sync(Cid cid, boolean local) {
         try {
             return http.one("POST", "/pins/" + cid + "/sync?local=" + local, PinRecords::status);
@@ -445,7 +442,6 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Compares all statuses with the IPFS nodes, and tells what changed or is in error. */
-    @Override
     public Cursor<GlobalPinInfo> syncAll(boolean local) {
         try {
             return http.stream("POST", "/pins/sync?local=" + local, PinRecords::status);
@@ -458,13 +454,11 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Names of metrics. */
-    @Override
     public List<String> metricNames() {
         return http.array("/monitor/metrics", ApiRecords::strings);
     }
 
     /** Valid metrics of a name. */
-    @Override
     public List<Metric> metrics(String name) {
         List<Metric> all = new ArrayList<>();
         http.stream("GET", "/monitor/metrics/" + encode(name).replace("+", "%20"), PeerRecords::metric)
@@ -473,7 +467,6 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** Alerts, newest first. */
-    @Override
     public List<Alert> alerts() {
         List<Alert> all = new ArrayList<>();
         http.stream("GET", "/health/alerts", PeerRecords::alert).forEach(all::add);
@@ -481,36 +474,31 @@ public final class ClusterClient extends ClusterTopics
     }
 
     /** What went over the cluster's network so far, by protocol. */
-    @Override
     public SortedMap<String, Bandwidth> bandwidth() {
         return http.one("GET", "/health/bandwidth", NodeRecords::bandwidth);
     }
 
     /** Whether the peer is ready, and what it lacks. Pinion only. */
-    @Override
     public Readiness readiness() {
         return http.one("GET", "/health/components", NodeRecords::readiness);
     }
 
     /** Who leads and how every member stands. Pinion under raft only. */
-    @Override
     public QuorumState quorum() {
         return http.one("GET", "/health/raft", NodeRecords::quorum);
     }
 
-    @Override
+    /** The present and the resolved problems of all peers. Pinion only. */
     public ClusterTroubles troubles() {
         return http.one("GET", "/health/cluster", NodeRecords::troubles);
     }
 
     /** Who is connected to whom. */
-    @Override
     public ConnectGraph graph() {
         return http.one("GET", "/health/graph", PeerRecords::graph);
     }
 
     /** Collects garbage on the IPFS nodes. */
-    @Override
     public List<RepoGc> collectGarbage(boolean local) {
         return http.one("POST", "/ipfs/gc?local=" + local, NodeRecords::collected);
     }

@@ -34,7 +34,7 @@ import org.pinion.spi.TrackerStatus;
  * @param status of {@code status_changed}
  * @param alert of {@code alert}
  * @param reason of {@code reset} and {@code cut}; empty with all others
- * @param message the event as a sentence for people; may be empty, as from an earlier release
+ * @param message the event as a sentence for people; may be empty
  */
 public record ClusterEvent(
         String id,

@@ -27,7 +27,7 @@ import org.pinion.spi.flow.Cursor;
  *
  * <p>A <em>target</em> is a CID, an IPFS path, a URL, or the name of a pin or a site, optionally followed by a
  * path. Failures are {@link ApiException}s, also while a stream is read: 404 for an unknown name, 504 for a missing block,
- * and 501 if the peer runs IPFS Cluster or a release without these endpoints.
+ * and 501 if the peer runs IPFS Cluster.
  */
 public final class ContentCalls {
     private static final Duration DEFAULT_BLOCK_TIMEOUT = Duration.ofSeconds(30);
@@ -169,8 +169,8 @@ public final class ContentCalls {
                 throw new ApiException(
                         501,
                         "this peer cannot " + action
-                                + ": it runs IPFS Cluster or an older Pinion, or is still starting;"
-                                + " ask a current Pinion peer, or " + alternative);
+                                + ": it runs IPFS Cluster, or is still starting;"
+                                + " ask a peer of Pinion, or " + alternative);
             }
             throw e;
         }

@@ -94,13 +94,6 @@ final class DocumentRequest {
         return this;
     }
 
-    /** Fails if the request has one of these parameters and the peer would ignore it. */
-    DocumentRequest requiringSupportOf(List<String> parameters) {
-        DeclaredParameters declared = new DeclaredParameters(http);
-        parameters.stream().filter(query::has).forEach(name -> declared.require(method, route, name));
-        return this;
-    }
-
     <T extends Record & Document> T one(Class<T> response) {
         return exchange(target -> http.one(method, target, in -> in.document(response)));
     }
@@ -118,7 +111,7 @@ final class DocumentRequest {
                 throw new ApiException(
                         NOT_IMPLEMENTED,
                         "this peer does not serve " + method + " " + route
-                                + ": it runs IPFS Cluster or an older Pinion, or that component is not configured or still starting");
+                                + ": it runs IPFS Cluster, or that component is not configured or still starting");
             }
             throw e;
         }

@@ -53,6 +53,7 @@ final class HttpTransport implements AutoCloseable {
     private final ClientSettings settings;
     private final SocketConnector sockets;
     private final Offsets offsets = new Offsets();
+    private final PeerRelease release = new PeerRelease(this);
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final ConnectionPool connections = new ConnectionPool();
 
@@ -85,6 +86,10 @@ final class HttpTransport implements AutoCloseable {
         default boolean isRepeatable() {
             return true;
         }
+    }
+
+    PeerRelease release() {
+        return release;
     }
 
     Offsets offsets() {
@@ -187,6 +192,8 @@ final class HttpTransport implements AutoCloseable {
 
     /** A request whose body is sent while rows of the answer are read. */
     <T> DocumentCursor<T> upload(String target, StreamedBody body, Executor sender, DocumentCursor.Reader<T> reader) {
+        // The check leaves an idle connection, so it comes first.
+        release.check("POST", target);
         // an idle connection may turn out to be closed when a part of the source is gone already
         connections.dropIdle();
         Map<String, String> head = body.headers(headers);
@@ -284,6 +291,7 @@ final class HttpTransport implements AutoCloseable {
 
     /** Sends a request, follows where servers send it on to, and reads the head of the answer. */
     private HttpExchange send(String method, String target, Map<String, String> head, Body body) {
+        release.check(method, target);
         OverloadRetries retries = retries();
         while (true) {
             try {

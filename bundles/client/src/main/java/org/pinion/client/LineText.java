@@ -42,7 +42,7 @@ final class LineText implements Cursor<String> {
                 if (exchange.lacksResult()) {
                     throw new IOException(
                             "it may be incomplete, because the trailer X-Stream-Error did not arrive; a proxy"
-                                    + " drops it, so connect to this peer directly, or upgrade it");
+                                    + " drops it, so connect to this peer directly");
                 }
             }
             return lines;

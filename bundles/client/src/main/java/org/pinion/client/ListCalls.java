@@ -32,15 +32,13 @@ import org.pinion.spi.flow.Cursor;
 
 /**
  * Pins or unpins a list of CIDs in any format that the peer reads: text, CSV or JSON. The list is sent as it is, while the
- * results are read. A peer of IPFS Cluster or an older Pinion gets nothing of it, and the call throws {@link ApiException} with
+ * results are read. A peer of IPFS Cluster gets nothing of it, and the call throws {@link ApiException} with
  * code 501.
  *
  * <p>The caller reads the cursor to its end and closes it. It has the failures, a summary every second and at the end, and in
  * a dry run also the successes. If the list cannot be read, it throws {@link java.io.UncheckedIOException}.
  */
 public final class ListCalls {
-    private static final int NOT_IMPLEMENTED = 501;
-
     /**
      * A list and how to send it.
      *
@@ -97,52 +95,16 @@ public final class ListCalls {
     private Cursor<ListResult> send(String prefix, Request request) {
         String target = prefix + "summary=true&quiet=" + !request.dryRun + "&dry-run=" + request.dryRun + "&charset="
                 + ClusterClient.encode(request.charset) + query(request.selection);
-        requireSupport(target);
-        if (request.selection.allFields || !request.selection.fields.isEmpty()) {
-            requireFieldSupport(target);
-        }
+        http.release().requirePinion("read lists, but only CIDs as arguments");
         return http.upload(target, new TextUpload(request.list), request.sender, ListCalls::read)
                 .filter(Optional::isPresent)
                 .map(Optional::orElseThrow);
-    }
-
-    /** An older peer would ignore {@code dry-run} and {@code merge}. It returns no summary for an empty list. */
-    private void requireSupport(String target) {
-        try (Cursor<Optional<ListResult>> results = http.stream("POST", target, ListCalls::read)) {
-            if (results.next() == null) {
-                throw new ApiException(
-                        NOT_IMPLEMENTED,
-                        "this peer's release of Pinion does not read lists; upgrade it, or pass the CIDs as arguments");
-            }
-        } catch (ApiException e) {
-            if (e.code() == 404 || e.code() == 405) {
-                throw new ApiException(
-                        NOT_IMPLEMENTED, "only Pinion peers read lists; with IPFS Cluster, pass the CIDs as arguments");
-            }
-            throw e;
-        }
     }
 
     private static String query(Selection selection) {
         StringBuilder query = new StringBuilder();
         selection.fields.forEach(field -> query.append("&field=").append(ClusterClient.encode(field)));
         return query + (selection.allFields ? "&all-fields=true" : "") + (selection.partial ? "&partial=true" : "");
-    }
-
-    /** A peer whose summary has no fields would ignore the choice, and change other pins than those that are meant. */
-    private void requireFieldSupport(String target) {
-        try (Cursor<List<String>> summaries = http.stream("POST", target, in -> {
-            List<String> keys = new ArrayList<>();
-            in.object(summary -> in.object(keys::add));
-            return keys;
-        })) {
-            List<String> keys = summaries.next();
-            if (keys == null || !keys.contains("fields")) {
-                throw new ApiException(
-                        NOT_IMPLEMENTED,
-                        "this peer's release of Pinion cannot choose the fields of a list; upgrade it, or send a list with only those CIDs");
-            }
-        }
     }
 
     /** Empty for an item that was skipped. */
@@ -199,18 +161,13 @@ public final class ListCalls {
                 default -> {}
             }
         });
-        long skipped = counts.getOrDefault("skipped", 0L);
-        if (skipped > 0 && skipReasons.isEmpty()) {
-            // An older peer skips nothing else.
-            skipReasons.put("indirect", skipped);
-        }
         return new ListResult.Summary(
                 done[0],
                 counts.getOrDefault("added", 0L),
                 counts.getOrDefault("changed", 0L),
                 counts.getOrDefault("unchanged", 0L),
                 counts.getOrDefault("removed", 0L),
-                skipped,
+                counts.getOrDefault("skipped", 0L),
                 counts.getOrDefault("failed", 0L),
                 notes,
                 new ListResult.Details(

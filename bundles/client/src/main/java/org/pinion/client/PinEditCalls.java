@@ -29,16 +29,15 @@ import org.pinion.spi.cluster.internal.PinMerger;
 
 /**
  * Pins and adds content that may be pinned already. Every method blocks, and fails with {@link ApiException}. A peer that cannot
- * merge or edit would replace all options, so it is detected first, and the call fails with code 0 and changes nothing.
+ * merge or edit would replace all options, so it is detected first, and the call fails with code 501 and changes nothing.
  */
 public final class PinEditCalls {
     private final HttpTransport http;
-    private final DeclaredParameters declared;
 
     /**
      * A pin as it was written.
      *
-     * @param replaced as in {@link PinMerger.Result}; always empty from IPFS Cluster and from earlier releases
+     * @param replaced as in {@link PinMerger.Result}; always empty from IPFS Cluster
      */
     public record Replacement(Pin pin, Map<String, String> replaced) {
         /** Copies the map. */
@@ -49,7 +48,6 @@ public final class PinEditCalls {
 
     PinEditCalls(HttpTransport http) {
         this.http = http;
-        this.declared = new DeclaredParameters(http);
     }
 
     /** As {@link ClusterClient#pin}, with the options that this has replaced. */
@@ -68,7 +66,7 @@ public final class PinEditCalls {
 
     /** Changes options of an existing pin, and keeps the others. */
     public Pin edit(Cid cid, PinOptions options, PinMerge merge) {
-        requireParameter("/pins/{hash}", "edit", "change single options of a pin");
+        http.release().requirePinion("change single options of a pin");
         return http.one("POST", target("/" + cid) + query(Queries.of(options), merge) + "&edit=true", PinRecords::pin);
     }
 
@@ -100,22 +98,7 @@ public final class PinEditCalls {
     }
 
     private void requireMerge() {
-        requireParameter("/add", "merge", "merge the options of a pin");
-    }
-
-    /**
-     * Fails unless the peer's OpenAPI document declares a parameter, because peers ignore those that they do not know.
-     *
-     * @param route the path of a POST, with its variables in braces
-     * @param ability completes "this peer cannot" in the error
-     */
-    public void requireParameter(String route, String parameter, String ability) {
-        if (!declared.contains("POST", route, parameter)) {
-            throw new ApiException(
-                    0,
-                    "this peer cannot " + ability
-                            + ", so nothing was changed; use a peer with the current release of Pinion");
-        }
+        http.release().requirePinion("merge the options of a pin");
     }
 
     private static JsonIn.Field readingReplaced(JsonIn in, Map<String, String> replaced) {

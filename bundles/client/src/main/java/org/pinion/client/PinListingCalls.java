@@ -21,18 +21,15 @@ import org.pinion.spi.state.PinOrder;
 
 /**
  * Searches, sorts and pages through the pin set. Every method blocks, and the caller closes a cursor. A peer that
- * would ignore a condition is detected first, and the call fails with {@link ApiException} and code 501. Keep this
- * object for the following pages, because it remembers that check. Any thread.
+ * would ignore a condition is detected first, and the call fails with {@link ApiException} and code 501. Any thread.
  */
 public final class PinListingCalls {
     private static final QueryString SIZES = QueryString.EMPTY.with("size", true);
 
     private final HttpTransport http;
-    private final DeclaredParameters declared;
 
     PinListingCalls(HttpTransport http) {
         this.http = http;
-        this.declared = new DeclaredParameters(http);
     }
 
     /** The selected pins with their sizes. */
@@ -61,7 +58,7 @@ public final class PinListingCalls {
     }
 
     private <T> Cursor<T> list(String route, PinSelection selection, QueryString own, DocumentCursor.Reader<T> reader) {
-        declared.require("GET", route, selection.newestParameter());
+        http.release().requirePinion("search and sort pins");
         return http.stream("GET", route + selection.encoded(own), reader);
     }
 }

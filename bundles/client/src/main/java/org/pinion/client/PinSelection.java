@@ -81,14 +81,6 @@ public final class PinSelection {
         return new PinSelection(query, filters, order, page.behind(pin.item().cid()), pin);
     }
 
-    /** A peer that knows this parameter knows the others too. */
-    String newestParameter() {
-        if (filters.has("except-owner")) {
-            return "except-owner";
-        }
-        return filters.has("owner") ? "owner" : "search";
-    }
-
     /** The percent-encoded query with its question mark; {@code own} has at least one parameter of the route. */
     String encoded(QueryString own) {
         StringJoiner all = new StringJoiner("&").add(own.with(filters).encoded());

@@ -22,10 +22,6 @@ public final class PublishOptions {
     /** Keeps the name's options, checks the site, and waits 30 minutes for the copies. */
     public static final PublishOptions DEFAULT = new PublishOptions(QueryString.EMPTY, QueryString.EMPTY);
 
-    /** The parameters that earlier releases would ignore. */
-    static final List<String> NEWER_PARAMETERS = List.of(
-            "metadata", "require", "exclude", "spread", "clear", "clean-urls", "not-found-page", "hidden", "include");
-
     /** What an upload needs too, because it chooses the holders. */
     final QueryString storage;
 

@@ -75,7 +75,6 @@ public final class PublishingCalls {
             throws IOException {
         return content(name, options)
                 .with("car", true)
-                .requiringSupportOf(List.of("car"))
                 .upload(archive, UploadParams.ofVersion(PinOptions.NONE, "car", false), sender, NameUpload.class);
     }
 
@@ -133,17 +132,14 @@ public final class PublishingCalls {
     }
 
     private DocumentRequest content(String name, PublishOptions options) {
-        return calls.request("POST", "/names/{name}/content", name)
-                .with(options.storage)
-                .requiringSupportOf(PublishOptions.NEWER_PARAMETERS);
+        return calls.request("POST", "/names/{name}/content", name).with(options.storage);
     }
 
     private DocumentRequest version(String name, Cid content, PublishOptions options) {
         return calls.request("POST", "/names/{name}/versions", name)
                 .with("cid", content)
                 .with(options.storage)
-                .with(options.publication)
-                .requiringSupportOf(PublishOptions.NEWER_PARAMETERS);
+                .with(options.publication);
     }
 
     private DocumentRequest reversal(String name, Duration timeout) {

@@ -51,10 +51,6 @@ final class QueryString {
         return new QueryString(all);
     }
 
-    boolean has(String name) {
-        return values.containsKey(name);
-    }
-
     private static String text(Object value) {
         return value instanceof Duration duration ? GoDuration.format(duration) : value.toString();
     }

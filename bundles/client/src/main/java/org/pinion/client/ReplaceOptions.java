@@ -54,8 +54,7 @@ public final class ReplaceOptions {
 
     /**
      * Marks the version of an upload as incomplete if a condition holds once its files have been sent, for example because {@link
-     * org.pinion.client.add.UploadListener#unreadable} was called. Such a version never displaces the newest complete one. A peer of release 0.3.0
-     * marks none.
+     * org.pinion.client.add.UploadListener#unreadable} was called. Such a version never displaces the newest complete one.
      */
     public ReplaceOptions incompleteIf(BooleanSupplier condition) {
         return new ReplaceOptions(query, merges, condition);

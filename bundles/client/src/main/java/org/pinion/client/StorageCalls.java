@@ -50,14 +50,14 @@ public final class StorageCalls {
     /**
      * The copies of a pin now.
      *
-     * @throws ApiException 404 if it is not pinned; 501 from IPFS Cluster and from release 0.2.0
+     * @throws ApiException 404 if it is not pinned; 501 from IPFS Cluster
      */
     public StorageReport status(Cid cid) {
         return client.documents().request("GET", ROUTE, cid).last(StorageReport.class);
     }
 
     /**
-     * Returns when a pin is stored. A peer of IPFS Cluster or of release 0.2.0 is polled for its statuses instead, and any holder's
+     * Returns when a pin is stored. A peer of IPFS Cluster is polled for its statuses instead, and any holder's
      * error then fails the wait.
      *
      * @param timeout zero means no limit; the client's timeout for requests does not end the wait
@@ -83,8 +83,7 @@ public final class StorageCalls {
             } catch (ApiException e) {
                 boolean notPinned =
                         e.code() == 404 && String.valueOf(e.getMessage()).contains("not part of the pinset");
-                // Release 0.2.0 refuses an unknown route to everybody but administrators.
-                if (e.code() == 501 || e.code() == 403 || (e.code() == 404 && !notPinned)) {
+                if (e.code() == 501 || (e.code() == 404 && !notPinned)) {
                     poll(cid, polling);
                     return;
                 }

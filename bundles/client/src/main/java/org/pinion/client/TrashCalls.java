@@ -27,9 +27,6 @@ import org.pinion.spi.flow.Cursor;
  * and errors.
  */
 public final class TrashCalls {
-    /** A peer of release 0.3.0 would ignore these, and restore or erase more than was asked for. */
-    private static final List<String> NARROWING = List.of("user", "operator", "kind", "as-of");
-
     private final DocumentCalls calls;
 
     TrashCalls(DocumentCalls calls) {
@@ -41,7 +38,6 @@ public final class TrashCalls {
         return calls.request("GET", "/trash")
                 .with(filter.query)
                 .with("limit", limit)
-                .requiringSupportOf(NARROWING)
                 .one(TrashListing.class);
     }
 
@@ -83,7 +79,6 @@ public final class TrashCalls {
                 .with(ownedBy(user))
                 .with("kind", kind)
                 .with("pin", labels)
-                .requiringSupportOf(NARROWING)
                 .list(TrashEmptyResult.class);
     }
 
@@ -100,7 +95,6 @@ public final class TrashCalls {
         return calls.request("POST", "/trash/restore")
                 .with(selection)
                 .with(options.query)
-                .requiringSupportOf(NARROWING)
                 .cursor(TrashRestoreResult.class);
     }
 

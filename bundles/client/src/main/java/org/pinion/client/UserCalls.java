@@ -13,7 +13,6 @@
  */
 package org.pinion.client;
 
-import java.util.List;
 import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.users.KeptContent;
 import org.pinion.json.model.users.RemovedUser;
@@ -81,12 +80,11 @@ public final class UserCalls {
 
     /**
      * Gives all that a user keeps to another user, and then removes the first. If anything stays, it fails with 409, names that, and does not remove
-     * the user. It is safe to repeat. A peer of release 0.3.0 fails with 501, and changes nothing.
+     * the user. It is safe to repeat.
      */
     public RemovedUser removeAndHandOver(String name, String heir) {
         return calls.request("DELETE", "/users/{name}", name)
                 .with("hand-over", heir)
-                .requiringSupportOf(List.of("hand-over"))
                 .one(RemovedUser.class);
     }
 

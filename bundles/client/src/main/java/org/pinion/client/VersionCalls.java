@@ -77,7 +77,7 @@ public final class VersionCalls {
     }
 
     private DocumentRequest ofSite(String method, String route) {
-        return calls.request(method, route).with("site", true).requiringSupportOf(List.of("site"));
+        return calls.request(method, route).with("site", true);
     }
 
     /** Those of {@link #list()} that have some content. */
@@ -92,17 +92,13 @@ public final class VersionCalls {
 
     /**
      * As {@link ClusterClient#add}, but returns when the content is stored and is the live version of the name in {@code params}. Nothing is
-     * sent to a peer without versions.
+     * sent to a peer of IPFS Cluster.
      */
     public Replaced replace(
             AddSource source, AddParams params, ReplaceOptions options, Executor sender, AddOutput output)
             throws IOException {
-        DeclaredParameters declared = new DeclaredParameters(http);
-        declared.require("POST", "/add", "replace");
-        // An earlier release would take the mark for a file.
-        BooleanSupplier isIncomplete = options.isIncomplete != null && declared.contains("POST", "/add", "incomplete")
-                ? options.isIncomplete
-                : null;
+        http.release().requirePinion("keep versions");
+        BooleanSupplier isIncomplete = options.isIncomplete;
         List<Replaced> results = new ArrayList<>();
         QueryString query = options.query.with("replace", true).with("merge", options.merges);
         String target = "/add" + query.encoded() + "&" + Queries.of(params);

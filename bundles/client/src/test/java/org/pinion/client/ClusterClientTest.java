@@ -82,7 +82,9 @@ class ClusterClientTest {
     void theRequestForTheFollowerTemplateHasAHeaderThatProxiesRemove() {
         CompletableFuture<String> request = new CompletableFuture<>();
         RawServer.Answer answer = (head, out) -> {
-            request.complete(head);
+            if (head.startsWith("POST")) {
+                request.complete(head);
+            }
             RawServer.write(out, RawServer.OK + "Content-Length: 17\r\n\r\n{\"template\":\"{}\"}");
         };
         try (RawServer server = new RawServer(answer);

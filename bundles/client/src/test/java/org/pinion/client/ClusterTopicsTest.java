@@ -26,15 +26,20 @@ import org.junit.jupiter.api.Test;
 import org.pinion.client.FailedPinCalls.FailureQuery;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.model.names.PublishProgress;
+import org.pinion.spi.cluster.internal.Versions;
 
-/** The typed methods with wrong input, older peers and broken responses. */
+/** The typed methods with wrong input, peers of other releases and broken responses. */
 class ClusterTopicsTest {
     private static final Cid CID = Cid.parse("bafkqaaa");
     private static final String WAITING =
             "{\"name\":\"blog\",\"cid\":\"bafkqaaa\",\"switched\":false,\"copies\":1,\"required\":2,\"message\":\"\",\"later\":1}\n";
 
     private volatile RawServer.Answer answer = RawServer.json("{\"message\":\"done\"}");
-    private final RawServer server = new RawServer((head, out) -> answer.to(head, out));
+    private volatile String version = Versions.FULL;
+    private final RawServer server = new RawServer((head, out) -> (head.startsWith("GET /version ")
+                    ? RawServer.json("{\"version\":\"" + version + "\"}")
+                    : answer)
+            .to(head, out));
     private final ClusterClient client = new ClusterClient(ClientSettings.of(server.address()));
 
     @AfterEach
@@ -62,7 +67,7 @@ class ClusterTopicsTest {
                     .withMessageContaining("{name}");
         }
         client.names().remove("a+b c?%2F");
-        assertThat(server.heads).singleElement().asString().startsWith("DELETE /names/a%2Bb%20c%3F%252F HTTP");
+        assertThat(server.heads).hasSize(2).last().asString().startsWith("DELETE /names/a%2Bb%20c%3F%252F HTTP");
     }
 
     @Test
@@ -80,17 +85,27 @@ class ClusterTopicsTest {
     }
 
     @Test
-    void aParameterThatThePeerWouldIgnoreIsNotSent() {
-        String older = "{\"paths\":{\"/allocations\":{\"get\":{\"parameters\":[{\"name\":\"search\"}]}}}}";
-        for (RawServer.Answer openApi : List.of(RawServer.json(older), notFound("404 page not found"))) {
-            answer = openApi;
+    void aPeerThatWouldIgnoreAConditionIsNotAsked() {
+        for (String other : List.of("1.1.6", "1.1.6+pinion.0.4.0")) {
+            version = other;
             assertThatThrownBy(() -> client.listings().pins(PinSelection.ALL.withOwner("operator")))
-                    .hasMessageContaining("parameter owner");
-            assertThatThrownBy(() ->
-                            client.names().publish("blog", CID, PublishOptions.DEFAULT.withSpread("rack"), any -> {}))
-                    .hasMessageContaining("parameter spread");
+                    .hasFieldOrPropertyWithValue("code", 501);
         }
-        assertThat(server.heads).allMatch(head -> head.startsWith("GET /openapi.json"));
+        assertThat(server.heads).allMatch(head -> head.startsWith("GET /version "));
+    }
+
+    @Test
+    void aChangeIsSentOnlyOnceThePeerIsUpgradedAndThenWithoutAnotherCheck() {
+        version = "1.1.6+pinion.0.4.9";
+        assertThatThrownBy(() -> client.trash().erase("ada", "object", List.of("a/")))
+                .hasMessageContainingAll(version, "upgrade the peer");
+
+        version = "1.1.6+pinion.0.100.0";
+        client.names().remove("a");
+        client.names().remove("b");
+        assertThat(server.heads)
+                .map(head -> head.substring(0, head.indexOf(" HTTP")))
+                .containsExactly("GET /version", "GET /version", "DELETE /names/a", "DELETE /names/b");
     }
 
     @Test

@@ -38,7 +38,7 @@ class ThirdPartyEndpointTest {
             }
             assertThatThrownBy(() -> client.request("GET", "/a HTTP/1.1\r\nX: y"))
                     .isInstanceOf(IllegalArgumentException.class);
-            assertThat(server.heads).singleElement().asString().startsWith("POST /greetings/a%20b?times=2 HTTP/1.1");
+            assertThat(server.heads).hasSize(2).last().asString().startsWith("POST /greetings/a%20b?times=2 HTTP/1.1");
         }
     }
 

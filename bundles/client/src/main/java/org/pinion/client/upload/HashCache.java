@@ -52,7 +52,7 @@ final class HashCache {
     /** Every file is read again within this time, whatever its times say. */
     static final Duration MAX_AGE = Duration.ofDays(14);
 
-    /** Files that begin otherwise count as empty. An earlier release reads it as a negative count, and then fails the checksum. */
+    /** Files that begin otherwise count as empty. */
     private static final int FORMAT = -2;
 
     private static final Duration MAX_UNUSED = Duration.ofDays(90);

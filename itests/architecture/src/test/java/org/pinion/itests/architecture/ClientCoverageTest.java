@@ -58,7 +58,7 @@ class ClientCoverageTest {
             "Events Last-Event-ID",
             // The client adds these once a lookup has found blocks, which UploadsTest covers.
             "NameUpload (format|user-allocations)",
-            // The client waits at the route Stored, because older peers would ignore these.
+            // The client waits at the route Stored, because IPFS Cluster would ignore these.
             "(Add|Pin|PinPath) (wait|wait-timeout)",
             // The client sends this in place of an empty user, which no sample has.
             "Trash(List|Restore|Empty) operator",
@@ -75,7 +75,7 @@ class ClientCoverageTest {
 
     @BeforeAll
     static void callEveryMethod() throws Exception {
-        sent = ClientRequests.record(ENDPOINTS);
+        sent = ClientRequests.record();
         byEndpoint =
                 sent.values().stream().flatMap(List::stream).collect(Collectors.groupingBy(ClientCoverageTest::route));
     }

@@ -13,9 +13,6 @@
  */
 package org.pinion.itests.architecture;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -44,13 +41,13 @@ import org.pinion.client.ApiException;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.cluster.internal.Versions;
 
 /** Calls every typed method of the Java client, and records the requests that reach a server. */
 final class ClientRequests {
     /** These take the route from their caller, or send nothing. */
     private static final String UNTYPED =
-            "Object.*|ClusterClient.(request|upload|documents|offsets|close)|PinEditCalls.requireParameter";
+            "Object.*|ClusterClient.(request|upload|documents|offsets|close|requirePinion)";
 
     /** No method falls back to another route after this status. */
     private static final int REFUSED = 409;
@@ -63,19 +60,18 @@ final class ClientRequests {
 
     private ClientRequests() {}
 
-    /** The server refuses every request but that for the OpenAPI document of these endpoints. */
-    static Map<Method, List<Request>> record(List<Endpoint> endpoints)
-            throws IOException, ReflectiveOperationException {
+    /** The server refuses every request but that for its version. */
+    static Map<Method, List<Request>> record() throws IOException, ReflectiveOperationException {
         ClientRequests recording = new ClientRequests();
-        byte[] openApi = openApi(endpoints);
+        byte[] version = ("{\"version\":\"" + Versions.FULL + "\"}").getBytes(StandardCharsets.UTF_8);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
                 Request request = read(exchange);
                 recording.arrived.add(request);
-                if (request.path.equals("/openapi.json")) {
-                    exchange.sendResponseHeaders(200, openApi.length);
-                    exchange.getResponseBody().write(openApi);
+                if (request.path.equals("/version")) {
+                    exchange.sendResponseHeaders(200, version.length);
+                    exchange.getResponseBody().write(version);
                 } else {
                     exchange.sendResponseHeaders(REFUSED, -1);
                 }
@@ -91,18 +87,6 @@ final class ClientRequests {
             server.stop(0);
         }
         return recording.requests;
-    }
-
-    private static byte[] openApi(List<Endpoint> endpoints) {
-        ObjectNode document = new ObjectMapper().createObjectNode();
-        for (Endpoint endpoint : endpoints) {
-            ArrayNode parameters = document.withObjectProperty("paths")
-                    .withObjectProperty(endpoint.path())
-                    .putObject(endpoint.method().toLowerCase(Locale.ROOT))
-                    .putArray("parameters");
-            endpoint.parameters().forEach(parameter -> parameters.addObject().put("name", parameter.name()));
-        }
-        return document.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     private static Request read(HttpExchange exchange) throws IOException {

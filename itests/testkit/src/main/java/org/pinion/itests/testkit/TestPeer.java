@@ -233,7 +233,7 @@ public final class TestPeer implements AutoCloseable {
         return this;
     }
 
-    /** Sets the unpacked distribution, of this or another version, whose service program is used from now on. */
+    /** Sets the unpacked distribution, of this or another version, whose programs are used from now on. */
     public TestPeer of(Path otherDistribution) {
         distribution = otherDistribution;
         return this;
@@ -405,7 +405,7 @@ public final class TestPeer implements AutoCloseable {
      * {@link #with} has set another variable than Pinion's own {@code CLUSTER_*}.
      */
     public Program.Result ctl(String... arguments) {
-        if (needsOwnProcess()) {
+        if (needsOwnProcess() || !distribution.equals(Program.distribution())) {
             return launchCtl(arguments);
         }
         return ctlWithin(Program.LIMIT, arguments);
@@ -422,7 +422,10 @@ public final class TestPeer implements AutoCloseable {
 
     /** Runs {@code ipfs-cluster-ctl} against this peer, through its launcher script and in the peer's folder. */
     public Program.Result launchCtl(String... arguments) {
-        return Program.ours(environment, folder, "ipfs-cluster-ctl", withHost(arguments));
+        List<String> command = new ArrayList<>(
+                List.of(distribution.resolve("bin/ipfs-cluster-ctl").toString()));
+        command.addAll(List.of(withHost(arguments)));
+        return Program.run(environment, folder, InputStream.nullInputStream(), command);
     }
 
     /** Runs {@code ipfs-cluster-ctl} against this peer with text on its standard input. */

@@ -111,7 +111,7 @@ class ContentEndpointsTest {
         assertThat(cluster.ctl("cat", "--offset", 4, one).failure()).contains("has only 3 bytes");
         assertThat(cluster.ctl("ls", "--block-timeout", "1h", one).failure()).contains("from 1s to 10m");
         cluster.removeEndpoints();
-        assertThat(cluster.ctl("ls", one).failure()).contains("IPFS Cluster or an older Pinion");
+        assertThat(cluster.ctl("ls", one).failure()).contains("it runs IPFS Cluster");
     }
 
     @Test

@@ -37,8 +37,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.unixfs.DirectoryBuilder;
@@ -69,11 +67,9 @@ class GetCommandTest {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @Tag("slow")
-    void aTreeArrivesWithItsLinksModesAndTimes(boolean olderPeer) throws IOException {
-        cluster.removeEndpoints(olderPeer ? Set.of("ContentTree") : Set.of());
+    void aTreeArrivesWithItsLinksModesAndTimes() throws IOException {
         FileAttributes attributes = new FileAttributes(04557, new UnixFsNode.Mtime(1_000_000, 0));
         Cid script = FileImporter.addFile(
                         new ByteArrayInputStream(random(10)), attributes, ImportOptions.DEFAULT, here::store)

@@ -48,26 +48,21 @@ public final class CommandList {
 
     /** The command of an endpoint that has one, as its item of {@code GET /commands} on one line. */
     public static String json(Endpoint endpoint) {
-        CommandDescription item =
-                describe(endpoint, endpoint.command().orElseThrow().words());
-        return new String(Documents.toJson(item), StandardCharsets.UTF_8);
+        return new String(Documents.toJson(describe(endpoint)), StandardCharsets.UTF_8);
     }
 
-    /** Each alias is also an item of its own, because earlier releases of ctl do not read {@code aliases}. */
     private static List<CommandDescription> list(List<Endpoint> endpoints) {
         return endpoints.stream()
                 .filter(endpoint -> endpoint.command().isPresent())
-                .flatMap(endpoint ->
-                        endpoint.command().orElseThrow().spellings().stream().map(words -> describe(endpoint, words)))
+                .map(CommandList::describe)
                 .toList();
     }
 
-    private static CommandDescription describe(Endpoint endpoint, String words) {
+    private static CommandDescription describe(Endpoint endpoint) {
         EndpointCommand command = endpoint.command().orElseThrow();
         Payload response = endpoint.response();
-        boolean isAlias = !words.equals(command.words());
         return new CommandDescription(
-                words,
+                command.words(),
                 endpoint.summary(),
                 endpoint.method(),
                 endpoint.path(),
@@ -81,8 +76,7 @@ public final class CommandList {
                 command.examples().stream()
                         .map(example -> new CommandExample(example.line(), example.remark()))
                         .toList(),
-                isAlias ? List.of() : command.aliases(),
-                isAlias ? command.words() : "");
+                command.aliases());
     }
 
     private static CommandParameter describe(Parameter parameter) {

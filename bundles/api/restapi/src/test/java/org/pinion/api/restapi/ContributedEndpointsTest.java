@@ -306,8 +306,7 @@ class ContributedEndpointsTest {
         JsonNode commands = JSON.readTree(get("/commands").substring(4));
         assertThat(commands.at("/0/aliases/0").asText()).isEqualTo("wave");
         assertThat(commands.at("/0/terminal_columns/0/field").asText()).isEqualTo("name");
-        assertThat(commands.get(1).toString())
-                .contains("\"words\":\"wave\"", "\"alias_of\":\"waves ls\"", "\"path\":\"/waves\"", "\"columns\":[]");
+        assertThat(commands.findValuesAsText("words")).doesNotContain("wave");
         assertThat(get("/other")).startsWith("404");
     }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.cli.ctl.Ctl;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -223,42 +223,22 @@ class PinListsTest {
         assertThat(api.cluster.pins).isEmpty();
     }
 
-    /** An older Pinion answers an empty list with 204 and ignores dry-run; IPFS Cluster has no such route. */
     @ParameterizedTest
-    @ValueSource(ints = {204, 404})
-    void aPeerThatCannotReadListsGetsNoneOfTheList(int status) throws IOException {
+    @CsvSource({"1.1.6,CIDs as arguments", "1.1.6+pinion.0.4.0,upgrade the peer"})
+    void aPeerThatCannotReadListsGetsNoneOfTheList(String version, String advice) throws IOException {
         HttpServer old = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         AtomicInteger received = new AtomicInteger();
         old.createContext("/", exchange -> {
             received.addAndGet(exchange.getRequestBody().readAllBytes().length);
-            exchange.sendResponseHeaders(status, -1);
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(("{\"version\":\"" + version + "\"}").getBytes(UTF_8));
             exchange.close();
         });
         old.start();
         try {
             Run run = ctlAt(old.getAddress().getPort(), "\"" + A + "\"", "pin", "rm", "--dry-run");
             assertThat(run.code).isNotZero();
-            assertThat(run.out).contains("pass the CIDs as arguments");
-            assertThat(received).hasValue(0);
-        } finally {
-            old.stop(0);
-        }
-    }
-
-    @Test
-    void aPeerThatWouldIgnoreTheChoiceOfFieldsGetsNoneOfTheList() throws IOException {
-        HttpServer old = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        AtomicInteger received = new AtomicInteger();
-        old.createContext("/", exchange -> {
-            received.addAndGet(exchange.getRequestBody().readAllBytes().length);
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write("{\"summary\":{\"done\":true,\"notes\":[]}}\n".getBytes(UTF_8));
-            exchange.close();
-        });
-        old.start();
-        try {
-            assertThat(ctlAt(old.getAddress().getPort(), A + "," + B, "pin", "rm", "--field", "2").out)
-                    .contains("cannot choose the fields");
+            assertThat(run.out).contains(advice);
             assertThat(received).hasValue(0);
         } finally {
             old.stop(0);

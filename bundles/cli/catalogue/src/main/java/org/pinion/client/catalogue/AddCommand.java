@@ -202,16 +202,12 @@ final class AddCommand {
 
     private Map<String, String> upload(AddSource source, AddParams params, UploadDisplay display) throws IOException {
         if (replacing != null) {
-            ClientRun run = PinEdits.client(call);
             ReplaceOptions options = call.flag("live") ? replacing.incompleteIf(display::hasUnreadable) : replacing;
-            version = run.client().versions().replace(source, params, options, run.sender(), this::added);
+            version = call.client().versions().replace(source, params, options, call.sender(), this::added);
         } else if (call.flag("merge")) {
-            ClientRun run = PinEdits.client(call);
-            run.client().pinEdits().addMerging(source, params, PinMerge.KEEP, run.sender(), this::added);
-        } else if (call instanceof ClientRun run) {
-            return run.client().pinEdits().addReplacing(source, params, run.sender(), this::added);
+            call.client().pinEdits().addMerging(source, params, PinMerge.KEEP, call.sender(), this::added);
         } else {
-            call.adder().add(source, params, this::added);
+            return call.client().pinEdits().addReplacing(source, params, call.sender(), this::added);
         }
         return Map.of();
     }
@@ -282,10 +278,8 @@ final class AddCommand {
         if (params.format().equals("car") && params.wrap()) {
             throw call.wrong("", "a CAR file cannot be wrapped, nor added with other paths");
         }
-        if ((!params.attributes().isEmpty() || !params.emptyFolders()) && call instanceof ClientRun run) {
-            run.client()
-                    .pinEdits()
-                    .requireParameter("/add", "preserve-mode", "store modes and times, or omit empty directories");
+        if (!params.attributes().isEmpty() || !params.emptyFolders()) {
+            call.client().requirePinion("store modes and times, or omit empty directories");
         }
         if (!call.isLenient()) {
             known("format", List.of("unixfs", "car"));

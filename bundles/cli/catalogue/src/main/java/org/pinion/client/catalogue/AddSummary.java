@@ -13,12 +13,16 @@
  */
 package org.pinion.client.catalogue;
 
-import java.util.Optional;
+import java.io.IOException;
+import org.pinion.client.ApiException;
 import org.pinion.client.TextRenderer;
+import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.ipld.multiformats.Cid;
 
 /** The lines with which {@code add} ends in a terminal: the root, its size and a link. */
 final class AddSummary {
+
+    private static final int MAX_OVERVIEW_BYTES = 1 << 16;
 
     private AddSummary() {}
 
@@ -29,13 +33,20 @@ final class AddSummary {
     /** The link that the console shares if it has one, else the pin's page in the console, else one that needs no peer. */
     private static String link(CommandRun call, Cid root) {
         String portable = "ipfs://" + root;
-        if (!(call instanceof ClientRun run) || call.flag("no-pin")) {
+        if (call.flag("no-pin")) {
             return portable;
         }
-        return GatewayLinks.of(run)
-                .flatMap(gateway -> gateway.url().isEmpty()
-                        ? call.apiUrl().map(api -> api + "/ui#/pins/" + root)
-                        : Optional.of(gateway.url() + "/ipfs/" + root))
-                .orElse(portable);
+        try (JsonRows overview =
+                new JsonRows(call.client().request("GET", "/ui/api/overview"), false, MAX_OVERVIEW_BYTES, () -> {})) {
+            if (!overview.next()) {
+                return portable;
+            }
+            String gateway = JsonRows.text(overview.row(), "gateway_url");
+            return gateway.isEmpty()
+                    ? call.apiUrl().map(api -> api + "/ui#/pins/" + root).orElse(portable)
+                    : gateway + "/ipfs/" + root;
+        } catch (ApiException | IOException noConsole) {
+            return portable;
+        }
     }
 }

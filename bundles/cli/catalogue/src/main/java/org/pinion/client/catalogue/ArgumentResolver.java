@@ -106,12 +106,12 @@ record ArgumentResolver(CommandRun call, String doing) {
 
     private <T extends Record & Document> Optional<T> request(
             String route, String text, Class<T> response, boolean mayBeUnknown) {
-        if (text.isEmpty() || !(call instanceof ClientRun run)) {
+        if (text.isEmpty()) {
             return Optional.empty();
         }
         String target = "/resolve/" + route + URLEncoder.encode(text, StandardCharsets.UTF_8);
         try {
-            return Optional.of(run.client().documents().call("GET", target, response));
+            return Optional.of(call.client().documents().call("GET", target, response));
         } catch (ApiException e) {
             if (e.isUnknownRoute() || (mayBeUnknown && e.code() == 404)) {
                 return Optional.empty();

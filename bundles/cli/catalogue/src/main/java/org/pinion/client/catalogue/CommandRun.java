@@ -13,7 +13,6 @@
  */
 package org.pinion.client.catalogue;
 
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.URI;
@@ -21,55 +20,45 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
-import org.pinion.client.HealthCalls;
+import org.pinion.client.ClusterClient;
 import org.pinion.client.JsonRenderer;
-import org.pinion.client.Offsets;
-import org.pinion.client.PeerCalls;
-import org.pinion.client.PinCalls;
-import org.pinion.client.StatusCalls;
 import org.pinion.client.TextRenderer;
 import org.pinion.client.TextTable;
 import org.pinion.client.command.Invocation;
 import org.pinion.client.command.Options;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.adder.AddOutput;
-import org.pinion.spi.adder.AddParams;
-import org.pinion.spi.adder.AddSource;
 
 /** One run of a command: its words, the cluster that it asks, where it prints to. For one thread. */
 @ConsumerType
 public abstract class CommandRun extends Invocation {
-    private final Cluster cluster;
+    private final ClusterClient client;
+    private final Executor sender;
     private final Encoding encoding;
     private final Output output;
 
-    /** A run with these words. */
-    protected CommandRun(Options words, InstantSource clock, Cluster cluster, Encoding encoding, Output output) {
+    /**
+     * Creates a run.
+     *
+     * @param client stays the caller's to close
+     * @param sender runs an upload while the command's thread reads the response
+     */
+    protected CommandRun(
+            Options words,
+            InstantSource clock,
+            ClusterClient client,
+            Executor sender,
+            Encoding encoding,
+            Output output) {
         super(words, clock);
-        this.cluster = cluster;
+        this.client = client;
+        this.sender = sender;
         this.encoding = encoding;
         this.output = output;
-    }
-
-    /**
-     * What is asked, over HTTP or in the process.
-     *
-     * @param peers about its members
-     * @param pins about the pin set
-     * @param statuses about what the peers do with it
-     * @param health about how it is doing
-     * @param adder adds content
-     */
-    public record Cluster(PeerCalls peers, PinCalls pins, StatusCalls statuses, HealthCalls health, Adding adder) {}
-
-    /** Adds files and folders, as {@link org.pinion.spi.adder.Adder} does. */
-    @ConsumerType
-    public interface Adding {
-        /** Adds everything that the source has. */
-        void add(AddSource source, AddParams params, AddOutput output) throws IOException;
     }
 
     /**
@@ -97,29 +86,29 @@ public abstract class CommandRun extends Invocation {
         surroundings().progress().flush();
     }
 
-    /** The members. */
-    public final PeerCalls peers() {
-        return cluster.peers;
+    /** The client through which all requests go. */
+    public final ClusterClient client() {
+        return client;
     }
 
-    /** The shared pin set. */
-    public final PinCalls pins() {
-        return cluster.pins;
+    /** Runs blocking transfers beside the command's thread. */
+    final Executor sender() {
+        return sender;
     }
 
-    /** What the peers do about it. */
-    public final StatusCalls statuses() {
-        return cluster.statuses;
+    /** Asks the person who typed the command a question, and blocks until it has a yes or a no; empty outside a terminal. */
+    protected Optional<Predicate<String>> prompt() {
+        return Optional.empty();
     }
 
-    /** How the cluster is doing. */
-    public final HealthCalls health() {
-        return cluster.health;
-    }
-
-    /** Adds content. */
-    final Adding adder() {
-        return cluster.adder;
+    /**
+     * Completes a row of a contributed command's response with what only this machine knows, before its template shows it.
+     *
+     * @param words those of the command
+     * @param row as {@link org.pinion.client.catalogue.json.JsonRows#row} gives it
+     */
+    protected Object completeRow(String words, Object row) {
+        return row;
     }
 
     /** How answers are printed. */
@@ -151,12 +140,12 @@ public abstract class CommandRun extends Invocation {
 
     /** Answers as text. */
     public final TextRenderer text() {
-        return new TextRenderer(offsets());
+        return new TextRenderer(client.offsets());
     }
 
     /** Answers as JSON. */
     public final JsonRenderer json() {
-        return new JsonRenderer(offsets());
+        return new JsonRenderer(client.offsets());
     }
 
     /** Ends the run if somebody wants that; else gives the value back. */
@@ -177,9 +166,6 @@ public abstract class CommandRun extends Invocation {
         return new ArgumentResolver(this, "parsing cid").cid(text);
     }
 
-    /** Offsets of the times in the latest answer. */
-    protected abstract Offsets offsets();
-
     /** Where a browser reaches the REST API, without a slash at the end; empty if that is not known. */
     protected Optional<URI> apiUrl() {
         return Optional.empty();
@@ -193,7 +179,9 @@ public abstract class CommandRun extends Invocation {
      *
      * @param doing for the error, see {@link #wrong}
      */
-    public abstract PeerId peer(String text, String doing);
+    public PeerId peer(String text, String doing) {
+        return new ArgumentResolver(this, doing).peer(text);
+    }
 
     /** Whether words that the reference passes over are passed over here too; else they are wrong. */
     protected abstract boolean isLenient();

@@ -112,10 +112,7 @@ final class ContentCommands {
         if (call.argument(0).isEmpty()) {
             throw call.wrong("parsing arguments", "give a CID, an /ipfs/ path or the name of a pin");
         }
-        if (call instanceof ClientRun run) {
-            return run.client().content().withBlockTimeout(call.duration("block-timeout"));
-        }
-        throw call.failed("reading content", "this program has no client of the REST API");
+        return call.client().content().withBlockTimeout(call.duration("block-timeout"));
     }
 
     private static void list(CommandRun call) throws IOException {

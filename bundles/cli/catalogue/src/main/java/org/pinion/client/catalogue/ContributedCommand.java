@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import org.pinion.client.ApiException;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.json.JsonRows;
@@ -91,10 +90,7 @@ public record ContributedCommand(
         List<ContributedCommand> all = new ArrayList<>();
         try (JsonRows rows = new JsonRows(json, true, MAX_DECLARATION_BYTES, () -> {})) {
             for (int read = 0; read < MAX_COMMANDS && rows.next(); read++) {
-                // A peer repeats a command under each alias, for clients that do not read the field "aliases".
-                if (JsonRows.text(rows.row(), "alias_of").isEmpty()) {
-                    parse(rows.row()).filter(command -> !command.isShadowed()).ifPresent(all::add);
-                }
+                parse(rows.row()).filter(command -> !command.isShadowed()).ifPresent(all::add);
             }
         }
         return all;
@@ -171,16 +167,7 @@ public record ContributedCommand(
     }
 
     /** The runnable command, with its help and completion. Its texts contain no control characters. */
-    public Command<ClientRun> toCommand() {
-        return toCommand((call, parameters) -> {});
-    }
-
-    /**
-     * As {@link #toCommand()}, for a peer that may have another declaration.
-     *
-     * @param beforeRequest gets the names of the optional parameters that a valid command line sends, and throws to send nothing
-     */
-    public Command<ClientRun> toCommand(BiConsumer<ClientRun, List<String>> beforeRequest) {
-        return new EndpointAction(this, beforeRequest).command();
+    public Command<CommandRun> toCommand() {
+        return new EndpointAction(this).command();
     }
 }

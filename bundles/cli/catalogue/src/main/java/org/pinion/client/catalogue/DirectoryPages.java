@@ -40,24 +40,16 @@ final class DirectoryPages {
     private final ContentCalls content;
     private final Executor executor;
     private final Map<String, Future<ContentPage>> ahead = new HashMap<>();
-    private boolean olderPeer;
 
     DirectoryPages(ContentCalls content, Executor executor) {
         this.content = content;
         this.executor = executor;
     }
 
-    /** The entries behind a name; {@code withContent} includes small files and subdirectories if the peer can send them. */
+    /** The entries behind a name; {@code withContent} includes small files and subdirectories. */
     ContentPage read(Cid directory, String after, boolean withContent) throws IOException {
-        if (withContent && !olderPeer) {
-            try {
-                return readTree(directory.toString(), after);
-            } catch (ApiException e) {
-                if (e.code() != 501) {
-                    throw e;
-                }
-                olderPeer = true;
-            }
+        if (withContent) {
+            return readTree(directory.toString(), after);
         }
         List<ContentEntry> entries = new ArrayList<>();
         content.list(directory.toString(), after, LISTED_ENTRIES).forEach(entries::add);

@@ -27,7 +27,7 @@ import org.pinion.spi.state.PinQuery;
 
 /**
  * The pins that had the name of an add before it. The user is told about them, or {@code --replace} unpins them if the peer keeps no
- * versions, as those of IPFS Cluster and of release 0.2.0 do not.
+ * versions, as those of IPFS Cluster do not.
  */
 final class EarlierPins {
     private static final int MAX_PINS = 10_000;
@@ -63,7 +63,7 @@ final class EarlierPins {
 
     private @Nullable CallerIdentity identify() {
         try {
-            return call instanceof ClientRun run ? run.client().whoAmI() : null;
+            return call.client().whoAmI();
         } catch (ApiException e) {
             if (e.code() != 501) {
                 throw e;
@@ -75,7 +75,7 @@ final class EarlierPins {
     /** IPFS Cluster ignores the condition. */
     private List<Pin> named() {
         PinQuery query = PinQuery.ALL.withName(name);
-        return call.pins().allocations(query).filter(query::matches).take(MAX_PINS);
+        return call.client().allocations(query).filter(query::matches).take(MAX_PINS);
     }
 
     /** Call it once the root is in the pin set. */
@@ -116,7 +116,7 @@ final class EarlierPins {
     private List<Pin> namesakes(Cid root) {
         Set<Cid> expected = new HashSet<>(Set.of(root));
         if (call.flag("replace")) {
-            PinEdits.client(call).client().versions().history(name).stream()
+            call.client().versions().history(name).stream()
                     .filter(version -> !version.state().equals("released"))
                     .forEach(version -> expected.add(version.cid()));
         }
@@ -135,7 +135,7 @@ final class EarlierPins {
                 call.note("warning: " + pin.cid()
                         + " stays pinned, because it has other owners; \"pin owners\" lists them");
             } else {
-                call.pins().unpin("/" + pin.cid());
+                call.client().unpin("/" + pin.cid());
                 call.note("unpinned the earlier " + pin.cid());
             }
         }
@@ -146,8 +146,7 @@ final class EarlierPins {
         CallerIdentity self = caller;
         return self != null
                 && self.seesAllPins()
-                && !PinEdits.client(call)
-                        .client()
+                && !call.client()
                         .owners()
                         .list(pin.cid())
                         .filter(owner -> !(owner.kind().equals("request")

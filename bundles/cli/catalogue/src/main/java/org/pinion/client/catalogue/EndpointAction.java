@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.pinion.client.ApiException;
 import org.pinion.client.TerminalText;
@@ -39,7 +38,7 @@ import org.pinion.common.Confirmation;
 import org.pinion.spi.endpoint.Parameter;
 
 /** Runs a {@link ContributedCommand}: builds the request from the command line and prints the response. */
-final class EndpointAction implements Command.Action<ClientRun> {
+final class EndpointAction implements Command.Action<CommandRun> {
     /** Options of the programs themselves, which a parameter cannot replace. */
     private static final Set<String> RESERVED = Set.of("help", "h", "encoding", "enc");
 
@@ -49,13 +48,11 @@ final class EndpointAction implements Command.Action<ClientRun> {
     private static final int MAX_UPLOAD_BYTES = 64 << 20;
 
     private final ContributedCommand declared;
-    private final BiConsumer<ClientRun, List<String>> beforeRequest;
     private final List<CommandParameter> arguments = new ArrayList<>();
     private final List<CommandParameter> options = new ArrayList<>();
 
-    EndpointAction(ContributedCommand declared, BiConsumer<ClientRun, List<String>> beforeRequest) {
+    EndpointAction(ContributedCommand declared) {
         this.declared = declared;
-        this.beforeRequest = beforeRequest;
         Map<String, CommandParameter> byName = new LinkedHashMap<>();
         declared.parameters().forEach(parameter -> byName.put(parameter.name(), new CommandParameter(parameter)));
         for (String name : declared.form().arguments()) {
@@ -68,7 +65,7 @@ final class EndpointAction implements Command.Action<ClientRun> {
         options.addAll(byName.values());
     }
 
-    Command<ClientRun> command() {
+    Command<CommandRun> command() {
         StringBuilder about = new StringBuilder();
         declared.form()
                 .description()
@@ -111,16 +108,9 @@ final class EndpointAction implements Command.Action<ClientRun> {
     }
 
     @Override
-    public void run(ClientRun call) {
+    public void run(CommandRun call) {
         Map<CommandParameter, List<String>> values = values(call);
         String target = target(call, values);
-        beforeRequest.accept(
-                call,
-                values.entrySet().stream()
-                        .filter(given -> !given.getValue().isEmpty()
-                                && !given.getKey().declared().required())
-                        .map(given -> given.getKey().name())
-                        .toList());
         // Flushing before each read shows the rows of a slow stream as they arrive.
         try (JsonRows rows = new JsonRows(
                 request(call, target, values), !call.encoding().isJson(), MAX_ROW_BYTES, call.output()::flush)) {
@@ -130,7 +120,7 @@ final class EndpointAction implements Command.Action<ClientRun> {
         }
     }
 
-    private InputStream request(ClientRun call, String target, Map<CommandParameter, List<String>> values) {
+    private InputStream request(CommandRun call, String target, Map<CommandParameter, List<String>> values) {
         return values.entrySet().stream()
                 .filter(given -> given.getKey().isUpload())
                 .flatMap(given -> given.getValue().stream())
@@ -139,7 +129,7 @@ final class EndpointAction implements Command.Action<ClientRun> {
                 .orElseGet(() -> request(call, target));
     }
 
-    private static byte[] read(Path file, ClientRun call) {
+    private static byte[] read(Path file, CommandRun call) {
         String doing = "reading " + file;
         try {
             if (!Files.isRegularFile(file)) {
@@ -163,7 +153,7 @@ final class EndpointAction implements Command.Action<ClientRun> {
         }
     }
 
-    private InputStream request(ClientRun call, String target) {
+    private InputStream request(CommandRun call, String target) {
         String ask = Confirmation.PARAMETER.name();
         Optional<Predicate<String>> prompt = call.prompt();
         if (prompt.isPresent() && options.stream().anyMatch(CommandParameter::isConfirmation) && !call.given(ask)) {
@@ -182,7 +172,7 @@ final class EndpointAction implements Command.Action<ClientRun> {
         return call.client().request(declared.method(), target);
     }
 
-    private String target(ClientRun call, Map<CommandParameter, List<String>> values) {
+    private String target(CommandRun call, Map<CommandParameter, List<String>> values) {
         String path = declared.path();
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         for (Map.Entry<CommandParameter, List<String>> given : values.entrySet()) {
@@ -209,7 +199,7 @@ final class EndpointAction implements Command.Action<ClientRun> {
     }
 
     /** Only what the user typed is sent, so that the peer applies its own defaults. */
-    private Map<CommandParameter, List<String>> values(ClientRun call) {
+    private Map<CommandParameter, List<String>> values(CommandRun call) {
         Map<CommandParameter, List<String>> values = new LinkedHashMap<>();
         List<String> rest = call.arguments();
         for (CommandParameter argument : arguments) {

@@ -55,7 +55,7 @@ final class ExportedRecords {
      *
      * @return false, with nothing written, if the peer has no records or the caller may not read them
      */
-    static boolean export(ClientRun call, String pins) throws IOException {
+    static boolean export(CommandRun call, String pins) throws IOException {
         Path file = beside(pins);
         InputStream response;
         try {
@@ -109,7 +109,7 @@ final class ExportedRecords {
     }
 
     /** Fails unless the file is valid and a given recovery secret fits it. Returns that secret, because a pipe can be read only once. */
-    static String check(ClientRun call, String pins) throws IOException {
+    static String check(CommandRun call, String pins) throws IOException {
         if (pins.isEmpty() || pins.equals("-")) {
             throw call.wrong("reading the cluster records", "--with-records needs the name of a file");
         }
@@ -127,7 +127,7 @@ final class ExportedRecords {
     }
 
     /** Imports the file, and reports by table what that did. Returns the label and the reason of what has not returned. */
-    static List<String> restore(ClientRun call, InputStream records, String secrets, boolean dryRun) {
+    static List<String> restore(CommandRun call, InputStream records, String secrets, boolean dryRun) {
         ImportedRecords result = call.client().restoreRecords(records, secrets, dryRun);
         note(
                 call,
@@ -149,7 +149,7 @@ final class ExportedRecords {
         return Objects.requireNonNullElse(result.notRestored(), List.of());
     }
 
-    static InputStream open(ClientRun call, String pins) throws IOException {
+    static InputStream open(CommandRun call, String pins) throws IOException {
         try {
             return Files.newInputStream(beside(pins));
         } catch (NoSuchFileException e) {
@@ -161,13 +161,13 @@ final class ExportedRecords {
     }
 
     /** Points out a file that an import has left alone. */
-    static void mention(ClientRun call, String pins) {
+    static void mention(CommandRun call, String pins) {
         if (!pins.isEmpty() && Files.exists(beside(pins))) {
             note(call, "the cluster records in " + beside(pins) + " were not imported; --with-records does that");
         }
     }
 
-    private static void note(ClientRun call, String text) {
+    private static void note(CommandRun call, String text) {
         call.surroundings().progress().println(text);
     }
 }

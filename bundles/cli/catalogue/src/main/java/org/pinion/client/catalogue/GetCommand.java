@@ -76,7 +76,7 @@ final class GetCommand {
             if (car) {
                 CarDownload.toFile(content, root.cid(), destination.partial(), progress);
             } else {
-                files = new TreeDownload(content, ((ClientRun) call).sender(), progress, call.flag("skip-unsafe"))
+                files = new TreeDownload(content, call.sender(), progress, call.flag("skip-unsafe"))
                         .run(root, destination.partial());
             }
             destination.complete();

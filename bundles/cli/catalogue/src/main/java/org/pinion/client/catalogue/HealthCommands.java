@@ -138,7 +138,7 @@ final class HealthCommands {
     }
 
     private static void graph(CommandRun call) throws IOException {
-        String dot = GraphDot.of(call.peers().graph(), call.flag("all-ipfs-peers"));
+        String dot = GraphDot.of(call.client().graph(), call.flag("all-ipfs-peers"));
         String file = call.option("output");
         if (file.isEmpty()) {
             // the document has no line break at its end; a prompt behind it should stand by itself
@@ -151,11 +151,11 @@ final class HealthCommands {
     private static void metrics(CommandRun call) {
         String name = call.argument(0);
         if (name.isEmpty()) {
-            List<String> names = call.health().metricNames();
+            List<String> names = call.client().metricNames();
             call.print(call.encoding().isJson() ? call.json().strings(names) : TextRenderer.lines(names));
             return;
         }
-        List<Metric> metrics = call.health().metrics(name);
+        List<Metric> metrics = call.client().metrics(name);
         if (call.encoding().isJson()) {
             call.print(call.json().metrics(metrics));
             return;
@@ -165,7 +165,7 @@ final class HealthCommands {
     }
 
     private static void alerts(CommandRun call) {
-        List<Alert> alerts = call.health().alerts();
+        List<Alert> alerts = call.client().alerts();
         if (call.encoding().isJson()) {
             call.print(call.json().alerts(alerts));
             return;
@@ -175,17 +175,17 @@ final class HealthCommands {
     }
 
     private static void bandwidth(CommandRun call) {
-        SortedMap<String, Bandwidth> all = call.health().bandwidth();
+        SortedMap<String, Bandwidth> all = call.client().bandwidth();
         call.print(call.encoding().isJson() ? call.json().bandwidth(all) : TextRenderer.bandwidth(all));
     }
 
     private static void components(CommandRun call) {
-        Readiness readiness = call.health().readiness();
+        Readiness readiness = call.client().readiness();
         call.print(call.encoding().isJson() ? call.json().readiness(readiness) : TextRenderer.readiness(readiness));
     }
 
     private static void cluster(CommandRun call) {
-        ClusterTroubles troubles = call.health().troubles();
+        ClusterTroubles troubles = call.client().troubles();
         boolean past = call.flag("all");
         if (call.encoding().isJson()) {
             call.print(call.json().troubles(troubles, past));
@@ -205,7 +205,7 @@ final class HealthCommands {
     }
 
     private static void raft(CommandRun call) {
-        QuorumState state = call.health().quorum();
+        QuorumState state = call.client().quorum();
         if (call.encoding().isJson()) {
             call.print(call.json().quorum(state));
             return;
@@ -218,7 +218,7 @@ final class HealthCommands {
     }
 
     private static void collect(CommandRun call) {
-        List<RepoGc> results = call.health().collectGarbage(call.flag("local"));
+        List<RepoGc> results = call.client().collectGarbage(call.flag("local"));
         call.print(call.encoding().isJson() ? call.json().collected(results) : TextRenderer.collected(results));
         Set<String> skipped = new TreeSet<>();
         results.stream()
@@ -226,9 +226,7 @@ final class HealthCommands {
                         || result.keys().stream().anyMatch(key -> !key.error().isEmpty()))
                 .forEach(result ->
                         skipped.add(result.peername().isEmpty() ? String.valueOf(result.peer()) : result.peername()));
-        if (call instanceof ClientRun run) {
-            skipped.addAll(KeptBytesNotes.print(run, call.flag("local"), results));
-        }
+        skipped.addAll(KeptBytesNotes.print(call, call.flag("local"), results));
         if (!skipped.isEmpty()) {
             throw call.partial(
                     "the garbage of " + String.join(", ", skipped)

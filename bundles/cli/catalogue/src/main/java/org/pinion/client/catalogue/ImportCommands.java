@@ -128,15 +128,12 @@ final class ImportCommands {
     }
 
     private static void run(CommandRun call, Function<ImportPrinter, ImportSource> opener) throws IOException {
-        if (!(call instanceof ClientRun run)) {
-            throw call.failed("importing", "this program has no client of the REST API");
-        }
         PinImport.Settings settings = settings(call);
-        ImportPrinter printer = new ImportPrinter(run);
+        ImportPrinter printer = new ImportPrinter(call);
         try (ImportSource source = open(call, () -> opener.apply(printer));
-                PinImport pinImport = new PinImport(source, run.client(), settings, printer, printer)) {
+                PinImport pinImport = new PinImport(source, call.client(), settings, printer, printer)) {
             if (source instanceof KuboSource kubo && !settings.dryRun() && !call.flag("from-private")) {
-                refuseToPublish(run, kubo);
+                refuseToPublish(call, kubo);
             }
             pinImport.run();
         } catch (IOException | UncheckedIOException e) {
@@ -150,10 +147,10 @@ final class ImportCommands {
         printer.finish(settings.dryRun());
     }
 
-    private static void refuseToPublish(ClientRun run, KuboSource kubo) throws IOException {
+    private static void refuseToPublish(CommandRun call, KuboSource kubo) throws IOException {
         Optional<String> sign = kubo.signOfPrivateNetwork();
-        if (sign.isPresent() && !isPrivate(run.client())) {
-            throw run.failed(
+        if (sign.isPresent() && !isPrivate(call.client())) {
+            throw call.failed(
                     "importing",
                     "this Kubo may be in a private IPFS network (" + sign.get()
                             + "), and the cluster may give its content to anybody. Run \"config set cluster.private true\" first, or add --from-private if the content may be public or the cluster's nodes have the same swarm key");

@@ -28,14 +28,14 @@ import org.pinion.client.catalogue.json.JsonRows;
 
 /** Connects an import to the run of its command: prints a line for each pin, the progress and the summary. */
 final class ImportPrinter implements ImportContext, ImportListener {
-    private final ClientRun call;
+    private final CommandRun call;
     private final PrintStream screen;
     private final @Nullable UploadProgress progress;
     private final Map<Result, Long> counts = new EnumMap<>(Result.class);
     private long bytes;
     private boolean incomplete;
 
-    ImportPrinter(ClientRun call) {
+    ImportPrinter(CommandRun call) {
         this.call = call;
         this.screen = call.surroundings().progress();
         boolean shown = call.flag("progress") || call.surroundings().shown();

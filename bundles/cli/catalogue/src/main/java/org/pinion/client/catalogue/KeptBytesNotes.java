@@ -30,7 +30,7 @@ final class KeptBytesNotes {
      *
      * @return the names of the members that are not among the results, because they are offline
      */
-    static List<String> print(ClientRun run, boolean local, List<RepoGc> results) {
+    static List<String> print(CommandRun run, boolean local, List<RepoGc> results) {
         try {
             List<PeerKeptBytes> rows = run.client().usage().kept(local);
             rows.stream()
@@ -56,7 +56,7 @@ final class KeptBytesNotes {
     }
 
     /** Only its volunteer collects a follower's garbage, so leaving it out is no failure. A peer of unknown role stays. */
-    private static List<PeerKeptBytes> withoutFollowers(ClientRun run, List<PeerKeptBytes> skipped) {
+    private static List<PeerKeptBytes> withoutFollowers(CommandRun run, List<PeerKeptBytes> skipped) {
         if (skipped.isEmpty()) {
             return skipped;
         }

@@ -52,7 +52,7 @@ final class KeptOptions {
         }
         PinOptions stored;
         try {
-            stored = call.pins().allocation(root).options();
+            stored = call.client().allocation(root).options();
         } catch (ApiException theAddHasSucceeded) {
             return List.of();
         }

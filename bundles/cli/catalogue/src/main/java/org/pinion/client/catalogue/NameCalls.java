@@ -19,7 +19,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.pinion.client.ApiException;
@@ -36,7 +35,7 @@ final class NameCalls {
     private static final int MAX_ROW_BYTES = 1 << 20;
     private static final Set<Integer> NO_ROUTE = Set.of(404, 405);
 
-    private final ClientRun call;
+    private final CommandRun call;
     private final String name;
     private final String path;
     private final long startedNanos = System.nanoTime();
@@ -46,16 +45,13 @@ final class NameCalls {
 
     /** Fails unless the name is valid and the peer publishes names. */
     NameCalls(CommandRun call, String name) {
-        if (!(call instanceof ClientRun run)) {
-            throw call.failed("", "names can be managed only through the REST API");
-        }
         if (!name.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(@[!-.0-~]+)?")) {
             throw call.wrong(
                     "",
                     "\"" + name
                             + "\" is not a valid name; use up to 63 lower-case letters, digits and inner dashes, such as blog");
         }
-        this.call = run;
+        this.call = call;
         this.name = name;
         this.path = "/names/" + encode(name);
     }
@@ -143,8 +139,7 @@ final class NameCalls {
                         && !e.isAbsentFeature()
                         && !String.valueOf(e.getMessage()).contains("\"name")
                 ? call.failed(
-                        "",
-                        "this peer does not publish names: it is a peer of IPFS Cluster or of an earlier Pinion, or it is still starting")
+                        "", "this peer does not publish names: it is a peer of IPFS Cluster, or it is still starting")
                 : e;
     }
 
@@ -178,22 +173,16 @@ final class NameCalls {
     private void printSwitch(Object row) {
         String message = RowPrinter.line(JsonRows.text(row, "message"));
         note(JsonRows.text(row, "hint"));
-        if (JsonRows.text(row, "version").isEmpty()) {
-            note("Warning: this peer runs an earlier release, which neither checks a site nor stores its options.");
-        }
         String address = RowPrinter.line(JsonRows.text(row, "path"));
         boolean isBrief = call.flag("quiet") || call.encoding().isJson();
-        print(row, (isBrief ? "" : message + "\n" + linkLine(address, JsonRows.text(row, "link"))) + address + "\n");
+        print(row, (isBrief ? "" : message + "\n" + linkLine(JsonRows.text(row, "link"))) + address + "\n");
     }
 
-    private String linkLine(String address, String ownHost) {
-        Optional<String> link = ownHost.isEmpty()
-                ? GatewayLinks.of(call).flatMap(gateway -> gateway.toName(address, call.apiUrl()))
-                : Optional.of(ownHost);
+    private String linkLine(String link) {
         if (link.isEmpty()) {
             note("There is no link, because this peer names no gateway; set api.webui.gateway_url to the URL of one.");
         }
-        return link.map(url -> "link: " + RowPrinter.line(url) + "\n").orElse("");
+        return link.isEmpty() ? "" : "link: " + RowPrinter.line(link) + "\n";
     }
 
     /** Prints a result as JSON or as the given text. */

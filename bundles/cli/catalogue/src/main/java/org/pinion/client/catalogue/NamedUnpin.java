@@ -38,10 +38,10 @@ final class NamedUnpin {
                 : IpfsPath.parse(content.path()).bareCid().orElse(null);
         List<PinVersion> versions = cid == null ? List.of() : versionsOf(call, cid);
         if (cid == null || versions.isEmpty()) {
-            return Optional.of(call.pins().unpin(content.path()));
+            return Optional.of(call.client().unpin(content.path()));
         }
-        Pin pin = call.pins().allocation(cid);
-        String message = release(PinEdits.client(call).client().versions(), content.pinName(), cid, versions)
+        Pin pin = call.client().allocation(cid);
+        String message = release(call.client().versions(), content.pinName(), cid, versions)
                 .message();
         if (isPinned(call, cid)) {
             call.note(message + ", which stays pinned for its other owners");
@@ -52,7 +52,7 @@ final class NamedUnpin {
 
     private static List<PinVersion> versionsOf(CommandRun call, Cid cid) {
         try {
-            return PinEdits.client(call).client().versions().list(cid);
+            return call.client().versions().list(cid);
         } catch (ApiException e) {
             if (!ReplaceFlags.isUnsupported(e)) {
                 throw e;
@@ -78,7 +78,7 @@ final class NamedUnpin {
 
     private static boolean isPinned(CommandRun call, Cid cid) {
         try {
-            var unused = call.pins().allocation(cid);
+            var unused = call.client().allocation(cid);
             return true;
         } catch (ApiException e) {
             if (e.code() != NOT_FOUND) {

@@ -41,25 +41,23 @@ final class ObjectRows {
 
     /** The status of the object that an argument names. */
     static Sized<GlobalPinInfo> status(CommandRun call, String name) {
-        return SizeListings.calls(call).objectStatus(ObjectNames.SCHEME + name, call.flag("local"));
+        return call.client().sizes().objectStatus(ObjectNames.SCHEME + name, call.flag("local"));
     }
 
     /** The object with a name, if there is one. */
     static List<Sized<Pin>> named(CommandRun call, String name) {
-        return call instanceof ClientRun run && name.contains("/")
-                ? run.client().sizes().object(name).stream().toList()
-                : List.of();
+        return name.contains("/") ? call.client().sizes().object(name).stream().toList() : List.of();
     }
 
     /** The pins of a list, followed by the objects that its {@code --name} or {@code --search} selects. */
     static <T> Cursor<T> after(Cursor<T> pins, CommandRun call, Set<PinType> types, Function<Sized<Pin>, T> row) {
-        if (!(call instanceof ClientRun run) || !(types.isEmpty() || types.contains(PinType.DATA))) {
+        if (!types.isEmpty() && !types.contains(PinType.DATA)) {
             return pins;
         }
-        return concat(pins, () -> select(run).map(row));
+        return concat(pins, () -> select(call).map(row));
     }
 
-    private static Cursor<Sized<Pin>> select(ClientRun call) {
+    private static Cursor<Sized<Pin>> select(CommandRun call) {
         SearchText text = SearchText.of(call.option("search"));
         if (call.given("name")) {
             return Cursor.of(named(call, call.option("name")))

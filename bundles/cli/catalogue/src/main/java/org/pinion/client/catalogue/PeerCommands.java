@@ -61,7 +61,7 @@ final class PeerCommands {
                         """,
                         List.of(Example.of("{} --sort name", "lists all peers, unreachable ones with their error")),
                         ListFormat.options("id", "name", "version"),
-                        call -> listing(call).showAll(call, call.peers().peers())),
+                        call -> listing(call).showAll(call, call.client().peers())),
                 new Command<>(
                         "peers rm",
                         List.of(Argument.one("peer ID|name", Source.PEER)),
@@ -115,7 +115,7 @@ final class PeerCommands {
     }
 
     private static void followerTemplate(CommandRun call) {
-        FollowerTemplate template = call.peers().followerTemplate();
+        FollowerTemplate template = call.client().followerTemplate();
         call.print(template.json() + "\n");
         call.output().flush();
         // A warning can quote another peer's error, which must not control the terminal.
@@ -150,11 +150,11 @@ final class PeerCommands {
 
     /** The peer resolves names, because it also knows the members that are offline. */
     private static Cursor<PeerRemoval.Progress> startRemoval(CommandRun call, String peer) {
-        if (peer.isEmpty() || !(call instanceof ClientRun run)) {
-            return call.peers().removePeer(call.peer(peer, "parsing peer ID"), call.flag("force"));
+        if (peer.isEmpty()) {
+            return call.client().removePeer(call.peer(peer, "parsing peer ID"), call.flag("force"));
         }
         try {
-            return run.client().removePeer(peer, call.flag("force"), call.flag("keep-secrets"));
+            return call.client().removePeer(peer, call.flag("force"), call.flag("keep-secrets"));
         } catch (ApiException e) {
             throw e.code() == 400 && String.valueOf(e.getMessage()).contains("error decoding")
                     ? call.wrong(
@@ -165,7 +165,7 @@ final class PeerCommands {
 
     private static void compare(CommandRun call) {
         List<SettingDifference> differences =
-                call.peers().compareSettings(call.peer(call.argument(0), "parsing peer ID"));
+                call.client().compareSettings(call.peer(call.argument(0), "parsing peer ID"));
         if (call.encoding().isJson()) {
             call.print(call.json().differences(differences));
         } else if (differences.isEmpty()) {
@@ -184,7 +184,7 @@ final class PeerCommands {
     }
 
     private static void id(CommandRun call) {
-        print(call, call.peers().id());
+        print(call, call.client().id());
     }
 
     /** Prints one peer. */
@@ -206,14 +206,14 @@ final class PeerCommands {
     /** Null where there is none: most clusters have no use for one, and some peers do not know the question. */
     private static @Nullable PeerId leader(CommandRun call) {
         try {
-            return call.health().quorum().leader();
+            return call.client().quorum().leader();
         } catch (RuntimeException noRaft) {
             return null;
         }
     }
 
     private static void version(CommandRun call) {
-        String version = call.peers().version();
+        String version = call.client().version();
         call.print(call.encoding().isJson() ? call.json().version(version) : version + "\n");
     }
 }

@@ -34,7 +34,7 @@ final class PeerSettingCommands {
 
     private PeerSettingCommands() {}
 
-    static void get(ClientRun call, String key) {
+    static void get(CommandRun call, String key) {
         PeerSettingCalls calls = call.client().peerSettings();
         List<PeerSettings> peers = namesAll(call) ? calls.listOnAll(key) : calls.list(call.options("peer"), key);
         List<List<String>> rows = new ArrayList<>();
@@ -64,7 +64,7 @@ final class PeerSettingCommands {
     }
 
     /** Sets a key, or unsets it if the value is null. */
-    static void change(ClientRun call, String key, @Nullable String value) {
+    static void change(CommandRun call, String key, @Nullable String value) {
         PeerSettingChanges change;
         try {
             change = send(call, key, value);
@@ -90,7 +90,7 @@ final class PeerSettingCommands {
         }
     }
 
-    private static PeerSettingChanges send(ClientRun call, String key, @Nullable String value) {
+    private static PeerSettingChanges send(CommandRun call, String key, @Nullable String value) {
         PeerSettingCalls calls = call.client().peerSettings();
         if (namesAll(call)) {
             return value == null ? calls.unsetOnAll(key) : calls.setOnAll(key, value);
@@ -99,7 +99,7 @@ final class PeerSettingCommands {
         return value == null ? calls.unset(peers, key) : calls.set(peers, key, value);
     }
 
-    private static boolean namesAll(ClientRun call) {
+    private static boolean namesAll(CommandRun call) {
         List<String> names = call.options("peer").stream()
                 .flatMap(peers -> Stream.of(peers.split(",", -1)))
                 .map(String::strip)
@@ -122,7 +122,7 @@ final class PeerSettingCommands {
         };
     }
 
-    private static void printJson(ClientRun call, Object json) {
+    private static void printJson(CommandRun call, Object json) {
         call.print(JsonRows.json(json, true) + "\n");
     }
 

@@ -106,15 +106,12 @@ final class PinCommands {
         if (!call.flag("merge")) {
             return content -> replace(call, content.path(), keepingName(call, content, options));
         }
-        PinEditCalls edits = PinEdits.client(call).client().pinEdits();
+        PinEditCalls edits = call.client().pinEdits();
         return content -> edits.merge(content.path(), options, new PinMerge(Set.of(), !call.given("mode")));
     }
 
     private static Pin replace(CommandRun call, String path, PinOptions options) {
-        if (!(call instanceof ClientRun run)) {
-            return call.pins().pin(path, options);
-        }
-        PinEditCalls.Replacement result = run.client().pinEdits().replace(path, options);
+        PinEditCalls.Replacement result = call.client().pinEdits().replace(path, options);
         PinEdits.warn(call, result.pin().cid(), result.replaced());
         return result.pin();
     }
@@ -209,7 +206,7 @@ final class PinCommands {
         PinOptions.Builder options =
                 PinOptions.builder().name(call.option("name")).pinUpdate(from);
         PinFlags.expiry(call, options);
-        StatusWait.finish(call, List.of(call.pins().pin(to, options.build())), TrackerStatus.PINNED);
+        StatusWait.finish(call, List.of(call.client().pin(to, options.build())), TrackerStatus.PINNED);
     }
 
     private static Command<CommandRun> list() {
@@ -255,15 +252,16 @@ final class PinCommands {
             format.show(
                     call,
                     one.object() == null
-                            ? SizeListings.calls(call).allocation(one.cid())
+                            ? call.client().sizes().allocation(one.cid())
                             : ObjectRows.pin(call, one.object()));
             return;
         }
         PinQuery query = query(call);
         boolean withObjects = call.flag(OBJECTS) || call.given("name");
         Cursor<Sized<Pin>> pins = call.given("search")
-                ? SizeListings.calls(call).search(query, SearchText.of(call.option("search")))
-                : SizeListings.calls(call)
+                ? call.client().sizes().search(query, SearchText.of(call.option("search")))
+                : call.client()
+                        .sizes()
                         .allocations(query)
                         .filter(pin -> query.matches(pin.item())
                                 && (withObjects || !OwnerMarks.isOwnedOnlyBy(pin.item(), OBJECT_OWNER)));
@@ -282,24 +280,19 @@ final class PinCommands {
     private static Cursor<Pin> search(CommandRun call) {
         PinQuery query = query(call);
         SearchText text = SearchText.of(call.option("search"));
-        return call instanceof ClientRun run
-                ? run.client().search(query, text)
-                : call.pins().allocations(query).filter(query::matches).filter(text.matcher()::matches);
+        return call.client().search(query, text);
     }
 
     private static void listUnderReplicated(CommandRun call) {
         if (!call.argument(0).isEmpty()) {
             throw call.unusable(UNDER_REPLICATED, "it takes no CID; \"status CID\" shows the copies of one pin");
         }
-        if (!(call instanceof ClientRun run)) {
-            throw call.failed("counting copies", "this program has no client of the REST API");
-        }
         SearchText text = SearchText.of(call.option("search"));
         if (SizeListings.isWanted(call)) {
             SizeListings.pins(call, listing(call))
-                    .showAll(call, run.client().sizes().underReplicated(query(call), text));
+                    .showAll(call, call.client().sizes().underReplicated(query(call), text));
         } else {
-            listing(call).showAll(call, run.client().underReplicated(query(call), text));
+            listing(call).showAll(call, call.client().underReplicated(query(call), text));
         }
     }
 
@@ -318,7 +311,7 @@ final class PinCommands {
                     .show(
                             call,
                             one.object() == null
-                                    ? call.pins().allocation(one.cid())
+                                    ? call.client().allocation(one.cid())
                                     : ObjectRows.pin(call, one.object()).item());
             return;
         }
@@ -328,7 +321,7 @@ final class PinCommands {
         } else if (call.given("name")) {
             PinQuery query = query(call);
             // a peer of the reference gives all
-            Cursor<Pin> found = call.pins().allocations(query).filter(query::matches);
+            Cursor<Pin> found = call.client().allocations(query).filter(query::matches);
             listing(call).showAll(call, ObjectRows.after(found, call, types, Sized::item));
         } else {
             StringJoiner words = new StringJoiner(",");
@@ -338,8 +331,8 @@ final class PinCommands {
                     .showAllPins(
                             call,
                             call.flag(OBJECTS)
-                                    ? call.pins().allocations(filter)
-                                    : call.pins().allocationsExcept(filter, OBJECT_OWNER));
+                                    ? call.client().allocations(filter)
+                                    : call.client().allocationsExcept(filter, OBJECT_OWNER));
         }
     }
 

@@ -71,7 +71,7 @@ final class PinEdits {
                     "parsing arguments",
                     "pin set needs a pin and an option to change, such as --name; --clear removes one");
         }
-        PinEditCalls edits = client(call).client().pinEdits();
+        PinEditCalls edits = call.client().pinEdits();
         for (Cid cid : cids) {
             PinCommands.print(call, edits.edit(cid, options, new PinMerge(cleared, true)), true);
         }
@@ -102,13 +102,6 @@ final class PinEdits {
             }
         }
         return cleared;
-    }
-
-    static ClientRun client(CommandRun call) {
-        if (call instanceof ClientRun run) {
-            return run;
-        }
-        throw call.failed("changing a pin", "this program has no client of the REST API");
     }
 
     /** Prints the former values to standard error. */

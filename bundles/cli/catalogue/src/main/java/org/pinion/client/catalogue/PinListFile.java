@@ -45,7 +45,7 @@ final class PinListFile {
     /** Beyond these, bad lines are only counted on a terminal. */
     private static final int MAX_SHOWN_FAILURES = 100;
 
-    private final ClientRun call;
+    private final CommandRun call;
     private final boolean pinning;
     private final boolean dryRun;
     private final PrintStream messages;
@@ -53,7 +53,7 @@ final class PinListFile {
     private long failures;
     private int progressWidth;
 
-    private PinListFile(ClientRun call, boolean pinning) {
+    private PinListFile(CommandRun call, boolean pinning) {
         this.call = call;
         this.pinning = pinning;
         this.dryRun = call.flag("dry-run");
@@ -96,18 +96,11 @@ final class PinListFile {
 
     static void pin(CommandRun call, PinOptions defaults) throws IOException {
         PinMode mode = call.given("mode") ? defaults.mode() : null;
-        of(call, true).run((lists, request) -> lists.pin(request, defaults, mode));
+        new PinListFile(call, true).run((lists, request) -> lists.pin(request, defaults, mode));
     }
 
     static void unpin(CommandRun call) throws IOException {
-        of(call, false).run(ListCalls::unpin);
-    }
-
-    private static PinListFile of(CommandRun call, boolean pinning) {
-        if (call instanceof ClientRun run) {
-            return new PinListFile(run, pinning);
-        }
-        throw call.unusable("file", "this program cannot send lists");
+        new PinListFile(call, false).run(ListCalls::unpin);
     }
 
     private void run(BiFunction<ListCalls, ListCalls.Request, Cursor<ListResult>> send) throws IOException {

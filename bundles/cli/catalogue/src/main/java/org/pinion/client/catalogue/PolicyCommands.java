@@ -35,7 +35,7 @@ final class PolicyCommands {
     private static final Set<Integer> NO_ROUTE = Set.of(404, 405);
     private static final int BAD_REQUEST = 400;
 
-    /** The policy refuses a key of single peers with this advice, unless its release cannot follow it. */
+    /** The policy refuses a key of single peers with this advice. */
     private static final String HAS_PEER_ROUTE = " --peer NAME\"";
 
     private static final Option PEER = Source.PEER.completing(
@@ -101,7 +101,7 @@ final class PolicyCommands {
         String key = call.arguments().isEmpty() ? "" : key(call);
         Optional<Object> ofPolicy = askPolicy(call, "GET", key.isEmpty() ? "" : "?key=" + key, "");
         if (ofPolicy.isEmpty()) {
-            PeerSettingCommands.get(client(call), key);
+            PeerSettingCommands.get(call, key);
             return;
         }
         Object response = ofPolicy.get();
@@ -145,7 +145,7 @@ final class PolicyCommands {
                 ? askPolicy(call, "DELETE", "/" + key, "")
                 : askPolicy(call, "POST", "/" + key, JsonRows.json(Map.of("value", value), false));
         if (change.isEmpty()) {
-            PeerSettingCommands.change(client(call), key, value);
+            PeerSettingCommands.change(call, key, value);
             return;
         }
         report(call, change.get());
@@ -154,7 +154,7 @@ final class PolicyCommands {
         }
     }
 
-    /** Empty if the command concerns single peers. The policy is asked first, because every release has that route. */
+    /** Empty if the command concerns single peers. Only the policy knows which keys are its own. */
     private static Optional<Object> askPolicy(CommandRun call, String method, String rest, String body) {
         if (call.options("peer").stream()
                 .anyMatch(peer -> peer.replace(',', ' ').isBlank())) {
@@ -171,13 +171,6 @@ final class PolicyCommands {
             }
             throw e;
         }
-    }
-
-    private static ClientRun client(CommandRun call) {
-        if (call instanceof ClientRun run) {
-            return run;
-        }
-        throw call.failed("", "settings can be managed only through the REST API");
     }
 
     /** A malformed key is neither sent nor quoted, because it may be a secret in the wrong place. */
@@ -208,11 +201,10 @@ final class PolicyCommands {
     }
 
     private static Object request(CommandRun call, String method, String rest, String body) {
-        ClientRun run = client(call);
         try (JsonRows rows = new JsonRows(
                 body.isEmpty()
-                        ? run.client().request(method, PATH + rest)
-                        : run.client().request(method, PATH + rest, body.getBytes(StandardCharsets.UTF_8)),
+                        ? call.client().request(method, PATH + rest)
+                        : call.client().request(method, PATH + rest, body.getBytes(StandardCharsets.UTF_8)),
                 false,
                 MAX_RESPONSE_BYTES,
                 () -> {})) {
@@ -225,8 +217,7 @@ final class PolicyCommands {
         } catch (ApiException e) {
             throw NO_ROUTE.contains(e.code()) && !e.isAbsentFeature()
                     ? call.failed(
-                            "",
-                            "this peer has no cluster policy: it runs IPFS Cluster, an earlier release, or no bundle org.pinion.policy")
+                            "", "this peer has no cluster policy: it runs IPFS Cluster, or no bundle org.pinion.policy")
                     : e;
         }
     }

@@ -146,12 +146,6 @@ final class PublishCommand {
         PinOptions pin = PinFlags.read(call, text -> call.peer(text, "decoding allocations"))
                 .build();
         Set<String> cleared = PinEdits.cleared(call, REMEMBERED);
-        if (!pin.metadata().isEmpty() || !cleared.isEmpty()) {
-            PinEdits.client(call)
-                    .client()
-                    .pinEdits()
-                    .requireParameter("/names/{name}/versions", "metadata", "publish with metadata or placement rules");
-        }
         StringBuilder query = new StringBuilder();
         BiConsumer<String, Object> add =
                 (key, value) -> query.append(NameCalls.encode(key) + "=" + NameCalls.encode(value.toString()) + "&");
@@ -198,23 +192,16 @@ final class PublishCommand {
     }
 
     private Added importArchive(NameCalls name, String query, Path file) throws IOException {
-        List<Cid> roots;
         try (InputStream in = Files.newInputStream(file);
                 CarReader archive = new CarReader(in)) {
-            roots = archive.roots();
+            var unused = archive.roots();
         } catch (IOException | IllegalArgumentException e) {
             throw call.failed(
                     "",
                     file + " cannot be read as a CAR archive: " + e.getMessage()
                             + "; to publish it as it is, pass --format unixfs");
         }
-        Added added = upload(name, query + "car=true", file, "car");
-        // An earlier release ignores the parameter, and stores the archive as a file.
-        if (!roots.contains(added.cid())) {
-            throw call.failed(
-                    "", "this peer did not import the archive; run \"add --format car\" with it, and publish its root");
-        }
-        return added;
+        return upload(name, query + "car=true", file, "car");
     }
 
     private HiddenFiles hiddenFiles(NameCalls name) {

@@ -52,17 +52,14 @@ final class ReplaceFlags {
         if (call.given("keep") && call.number("keep") != 1) {
             throw call.failed(
                     "",
-                    "this peer keeps no versions, so nothing was added; --keep needs a peer with the current release of Pinion");
+                    "this peer keeps no versions, so nothing was added; --keep needs a peer of Pinion with the feature pinion-names-pins");
         }
         return null;
     }
 
     private static boolean hasVersions(CommandRun call, String name) {
-        if (!(call instanceof ClientRun run)) {
-            return false;
-        }
         try {
-            var unused = run.client().versions().history(name);
+            var unused = call.client().versions().history(name);
             return true;
         } catch (ApiException e) {
             if (!isUnsupported(e)) {
@@ -76,7 +73,7 @@ final class ReplaceFlags {
     static boolean includesHidden(CommandRun call, boolean replaces) {
         return call.given("hidden") || !replaces
                 ? call.flag("hidden")
-                : Boolean.TRUE.equals(PinEdits.client(call).client().whoAmI().privateCluster());
+                : Boolean.TRUE.equals(call.client().whoAmI().privateCluster());
     }
 
     /** Whether a failure says that the peer has no versions. */

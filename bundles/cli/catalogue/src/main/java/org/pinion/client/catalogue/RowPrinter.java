@@ -32,11 +32,11 @@ final class RowPrinter {
     private static final Pattern FIELD = Pattern.compile("\\{([^{}\\s]+)}");
 
     private final EndpointCommand form;
-    private final ClientRun call;
+    private final CommandRun call;
     private final boolean forPeople;
     private final List<Column> declared;
 
-    RowPrinter(EndpointCommand form, ClientRun call) {
+    RowPrinter(EndpointCommand form, CommandRun call) {
         this.form = form;
         this.call = call;
         this.forPeople = call.isForPeople();

@@ -19,7 +19,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.pinion.client.SizeCalls;
 import org.pinion.client.TableRows;
 import org.pinion.client.TextRenderer;
 import org.pinion.ipld.multiformats.PeerId;
@@ -37,13 +36,6 @@ final class SizeListings {
 
     static boolean isWanted(CommandRun call) {
         return call.flag(SIZE) || call.option("sort").equals(SIZE);
-    }
-
-    static SizeCalls calls(CommandRun call) {
-        if (call instanceof ClientRun run) {
-            return run.client().sizes();
-        }
-        throw call.failed("listing sizes", "this program has no client of the REST API; omit --size");
     }
 
     /** The format of pins with one more field. */

@@ -93,7 +93,7 @@ final class StateCommands {
                         Prunes old deltas and tombstones on this peer, so that its disk usage depends on the current \
                         pins instead of on all past changes. The pin set does not change, and compaction can be \
                         interrupted at any time. Run it on each peer.
-                        IPFS Cluster peers and older Pinion releases read the whole history when they join. While one \
+                        IPFS Cluster peers read the whole history when they join. While one \
                         of them is a member or trusted, or a trusted peer is unreachable, nothing is pruned without \
                         --force.
                         """,
@@ -110,7 +110,7 @@ final class StateCommands {
 
     private static void compact(CommandRun call) {
         boolean dryRun = call.flag("dry-run");
-        HistoryReport report = call.pins().compactState(dryRun, call.flag("force"));
+        HistoryReport report = call.client().compactState(dryRun, call.flag("force"));
         if (call.encoding().isJson()) {
             call.print(call.json().compacted(report));
             return;
@@ -123,7 +123,7 @@ final class StateCommands {
     private static void save(CommandRun call) throws IOException {
         String name = call.option("output");
         if (name.isEmpty()) {
-            call.pins().exportState().forEach(call::print);
+            call.client().exportState().forEach(call::print);
             return;
         }
 
@@ -133,7 +133,7 @@ final class StateCommands {
                 try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
                     writePins(call, out);
                 }
-            } else if (!(call instanceof ClientRun run && ExportedRecords.export(run, name))) {
+            } else if (!ExportedRecords.export(call, name)) {
                 DurableFiles.replace(file, out -> writePins(call, out));
             }
         } catch (NoSuchFileException e) {
@@ -142,7 +142,7 @@ final class StateCommands {
     }
 
     private static void writePins(CommandRun call, OutputStream out) throws IOException {
-        try (Cursor<String> lines = call.pins().exportState()) {
+        try (Cursor<String> lines = call.client().exportState()) {
             for (String some = lines.next(); some != null; some = lines.next()) {
                 out.write(some.getBytes(StandardCharsets.UTF_8));
             }
@@ -153,13 +153,13 @@ final class StateCommands {
         PinsetImport.Wishes wishes =
                 new PinsetImport.Wishes(call.flag("replace"), call.flag("skip-invalid"), call.flag("dry-run"));
         String name = call.argument(0);
-        if (call instanceof ClientRun run && call.flag("with-records")) {
-            String secrets = ExportedRecords.check(run, name);
+        if (call.flag("with-records")) {
+            String secrets = ExportedRecords.check(call, name);
             // It is opened first, because the backup that precedes an import may move or delete it.
-            try (InputStream records = ExportedRecords.open(run, name)) {
+            try (InputStream records = ExportedRecords.open(call, name)) {
                 long missing = wishes.replace() || !isEmpty(call, name) ? importPins(call, name, wishes, true) : 0;
                 // This request is the last, because its tokens can close the API.
-                List<String> keys = ExportedRecords.restore(run, records, secrets, wishes.dryRun());
+                List<String> keys = ExportedRecords.restore(call, records, secrets, wishes.dryRun());
                 keys.forEach(key -> nameMissing(call, key, wishes));
                 failIfMissing(call, missing + keys.size(), wishes);
             }
@@ -170,9 +170,7 @@ final class StateCommands {
                     "reading the recovery secret", "--" + ExportedRecords.SECRET_FILE + " needs --with-records");
         }
         long missing = importPins(call, name, wishes, false);
-        if (call instanceof ClientRun run) {
-            ExportedRecords.mention(run, name);
-        }
+        ExportedRecords.mention(call, name);
         failIfMissing(call, missing, wishes);
     }
 
@@ -214,7 +212,7 @@ final class StateCommands {
         long missing = 0;
         PinsetImport.Progress result = null;
         try (InputStream in = open(call, name);
-                Cursor<PinsetImport.Progress> all = call.pins().importState(in, wishes)) {
+                Cursor<PinsetImport.Progress> all = call.client().importState(in, wishes)) {
             for (PinsetImport.Progress some = all.next(); some != null; some = all.next()) {
                 result = call.unlessInterrupted(some);
                 for (NotRestored one : some.notRestored()) {

@@ -154,7 +154,7 @@ final class StatusCommands {
     }
 
     private static boolean isPinned(CommandRun call, Cid cid) {
-        return call.statuses().status(cid, true).peers().values().stream()
+        return call.client().status(cid, true).peers().values().stream()
                 .anyMatch(peer -> peer.status() != TrackerStatus.UNPINNED);
     }
 
@@ -192,14 +192,14 @@ final class StatusCommands {
                     call,
                     cids.isEmpty()
                             ? rows.get().take(1).get(0)
-                            : SizeListings.calls(call).status(cids.get(0), call.flag("local")));
+                            : call.client().sizes().status(cids.get(0), call.flag("local")));
         } else {
             format.showAll(call, rows.get());
         }
     }
 
     private static Cursor<Sized<GlobalPinInfo>> askWithSizes(CommandRun call, List<Cid> cids, String filter) {
-        SizeCalls sizes = SizeListings.calls(call);
+        SizeCalls sizes = call.client().sizes();
         boolean local = call.flag("local");
         if (!cids.isEmpty()) {
             return sizes.statuses(cids, local);
@@ -215,17 +215,17 @@ final class StatusCommands {
     private static Cursor<GlobalPinInfo> ask(CommandRun call, List<Cid> cids, String filter) {
         boolean local = call.flag("local");
         if (cids.size() == 1) {
-            return Cursor.of(List.of(call.statuses().status(cids.get(0), local)));
+            return Cursor.of(List.of(call.client().status(cids.get(0), local)));
         }
         if (!cids.isEmpty()) {
-            return call.statuses().statuses(cids, local);
+            return call.client().statuses(cids, local);
         }
         if (!call.given("name")) {
-            return call.statuses().statusAll(filter, local);
+            return call.client().statusAll(filter, local);
         }
         String name = call.option("name");
         // a peer of the reference gives all
-        return call.statuses()
+        return call.client()
                 .statusAll(PinQuery.ALL.withName(name), filter, local)
                 .filter(info -> info.name().equals(name));
     }
@@ -252,18 +252,18 @@ final class StatusCommands {
     private static void recover(CommandRun call) {
         boolean local = call.flag("local");
         if (call.argument(0).isEmpty()) {
-            listing(call).showAll(call, call.statuses().recoverAll(local));
+            listing(call).showAll(call, call.client().recoverAll(local));
         } else {
-            listing(call).show(call, call.statuses().recover(call.cid(0), local));
+            listing(call).show(call, call.client().recover(call.cid(0), local));
         }
     }
 
     private static void sync(CommandRun call) {
         boolean local = call.flag("local");
         if (call.argument(0).isEmpty()) {
-            listing(call).showAll(call, call.statuses().syncAll(local));
+            listing(call).showAll(call, call.client().syncAll(local));
         } else {
-            listing(call).show(call, call.statuses().sync(call.cid(0), local));
+            listing(call).show(call, call.client().sync(call.cid(0), local));
         }
     }
 }

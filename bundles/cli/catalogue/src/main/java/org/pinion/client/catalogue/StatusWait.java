@@ -75,29 +75,21 @@ final class StatusWait {
 
     /** {@code sufficient} copies, unless that is 0, end the wait well although the pin itself needs a peer that has failed. */
     private void stored(List<Cid> cids, int sufficient) {
-        if (!(call instanceof ClientRun run)) {
-            cids.forEach(cid -> poll(
-                    cid,
-                    new AwaitedStatus(
-                            TrackerStatus.PINNED,
-                            call.pins().allocation(cid).options().replicationMin())));
-            return;
-        }
         try {
-            run.client().storage().await(cids, timeout);
+            call.client().storage().await(cids, timeout);
         } catch (PinWaitException e) {
-            if (e.isTimeout() || !cids.stream().allMatch(cid -> hasCopies(run, cid, sufficient))) {
+            if (e.isTimeout() || !cids.stream().allMatch(cid -> hasCopies(call, cid, sufficient))) {
                 throw failure(cids.get(cids.size() - 1), e);
             }
         }
     }
 
     /** The status of sharded content is that of one part only. */
-    private static boolean hasCopies(ClientRun run, Cid cid, int copies) {
+    private static boolean hasCopies(CommandRun call, Cid cid, int copies) {
         try {
             return copies > 0
-                    && run.client().allocation(cid).type() == PinType.DATA
-                    && run.client().storage().status(cid).complete() >= copies;
+                    && call.client().allocation(cid).type() == PinType.DATA
+                    && call.client().storage().status(cid).complete() >= copies;
         } catch (ApiException unknown) {
             return false;
         }
@@ -106,7 +98,7 @@ final class StatusWait {
     private void poll(Cid cid, AwaitedStatus wanted) {
         settle();
         try {
-            while (!polling.hasReached(call.statuses().status(cid, false), wanted)) {
+            while (!polling.hasReached(call.client().status(cid, false), wanted)) {
                 polling.pause();
             }
         } catch (PinWaitException e) {
@@ -127,14 +119,14 @@ final class StatusWait {
     /** A wait can end before the peers that it does not need have heard of the change. */
     private GlobalPinInfo settledStatus(Cid cid, TrackerStatus target) {
         if (call.flag("wait")) {
-            GlobalPinInfo info = call.statuses().status(cid, false);
+            GlobalPinInfo info = call.client().status(cid, false);
             if (new AwaitedStatus(target, 0).isReached(info)
                     || polling.elapsed().compareTo(SETTLING) >= 0) {
                 return info;
             }
         }
         settle();
-        return call.statuses().status(cid, false);
+        return call.client().status(cid, false);
     }
 
     /** Most content has its final status a second after the change. */

@@ -21,9 +21,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.catalogue.Catalogue;
-import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.ContributedCommand;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
@@ -43,7 +43,7 @@ final class Commands {
     }
 
     /** The commands with logic of their own whose path or alias has that first word. It reads no file. */
-    List<? extends Command<? super ClientRun>> builtIn(String first) {
+    List<Command<CommandRun>> builtIn(String first) {
         return switch (first) {
             case Completion.NAME -> List.of(Completion.command());
             case LIST -> List.of(list());
@@ -57,8 +57,8 @@ final class Commands {
     }
 
     /** All commands whose path or alias has that first word. */
-    List<Command<? super ClientRun>> beginningWith(String first) {
-        List<Command<? super ClientRun>> all = new ArrayList<>(builtIn(first));
+    List<Command<CommandRun>> beginningWith(String first) {
+        List<Command<CommandRun>> all = new ArrayList<>(builtIn(first));
         if (distribution != null) {
             all.addAll(new ShippedCommands(distribution).beginningWith(first));
         }
@@ -86,7 +86,7 @@ final class Commands {
         return !OWN.contains(command.group()) || command.group().equals("console") || parsed.flag("contributed");
     }
 
-    private Command<ClientRun> list() {
+    private Command<CommandRun> list() {
         return new Command<>(
                 LIST,
                 List.of(),
@@ -106,7 +106,7 @@ final class Commands {
     }
 
     /** Requests the commands that bundles on the peer contribute, without those whose words this program takes. */
-    static List<Command<ClientRun>> contributed(ClusterClient client) {
+    static List<Command<CommandRun>> contributed(ClusterClient client) {
         return ContributedCommand.fetch(client).stream()
                 .map(ContributedCommand::toCommand)
                 .filter(command -> !OWN.contains(command.group()) && !Selection.isHelp(command.group()))

@@ -18,10 +18,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.Source;
 
 /** The command {@code completion}. Its scripts name no command, and ask {@link LineCompleter} at each use. */
@@ -31,7 +31,7 @@ final class Completion {
 
     private Completion() {}
 
-    static Command<ClientRun> command() {
+    static Command<CommandRun> command() {
         return new Command<>(
                 NAME,
                 List.of(Argument.one(String.join("|", SHELLS), Source.NONE)),

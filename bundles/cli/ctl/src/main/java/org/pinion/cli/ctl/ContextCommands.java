@@ -22,10 +22,10 @@ import java.util.TreeMap;
 import org.pinion.cli.ctl.Contexts.Context;
 import org.pinion.client.ApiException;
 import org.pinion.client.TerminalText;
-import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
+import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.Source;
 import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.client.command.Option;
@@ -60,7 +60,7 @@ final class ContextCommands {
         }
     }
 
-    static List<Command<ClientRun>> all() {
+    static List<Command<CommandRun>> all() {
         List<Argument> context = List.of(Argument.one("context", Source.NONE));
         return List.of(
                 new Command<>(

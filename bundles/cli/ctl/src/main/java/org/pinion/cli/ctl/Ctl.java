@@ -32,7 +32,6 @@ import org.pinion.client.JsonRenderer;
 import org.pinion.client.Offsets;
 import org.pinion.client.TerminalText;
 import org.pinion.client.TextRenderer;
-import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
 import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.EmptyWords;
@@ -197,7 +196,7 @@ public final class Ctl {
         if (selection.command() != null) {
             return parse(selection, Origin.BUILT_IN, global);
         }
-        List<Command<? super ClientRun>> known = commands.beginningWith(line.get(0));
+        List<Command<CommandRun>> known = commands.beginningWith(line.get(0));
         selection = Selection.of(known, line, help);
         if (!selection.isUnknown()) {
             return parse(selection, Origin.SHIPPED, global);
@@ -229,7 +228,7 @@ public final class Ctl {
 
     /** Shows the help of a selection, or parses the rest of its line and runs it. */
     private int parse(Selection selection, Origin origin, Options leading) {
-        Command<? super ClientRun> command = selection.command();
+        Command<CommandRun> command = selection.command();
         if (command == null || selection.help()) {
             return show(Help.of(selection));
         }
@@ -266,7 +265,7 @@ public final class Ctl {
         }
     }
 
-    private int checkAndRun(Command<? super ClientRun> command, Options parsed, Options global) {
+    private int checkAndRun(Command<CommandRun> command, Options parsed, Options global) {
         try {
             String surplus = command.surplus(parsed.arguments());
             // where a command takes no arguments, the reference's users may give any
@@ -290,7 +289,7 @@ public final class Ctl {
         return Objects.requireNonNullElse(Encoding.of(global.value("encoding")), Encoding.TEXT);
     }
 
-    private int run(Command<? super ClientRun> command, Options parsed, Options global) {
+    private int run(Command<CommandRun> command, Options parsed, Options global) {
         ClientSettings settings =
                 Commands.needsPeer(command, parsed) ? Connecting.settings(global, environment) : Connecting.unused();
         Encoding encoding = encoding(global);

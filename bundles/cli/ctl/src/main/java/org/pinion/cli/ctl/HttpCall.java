@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.TerminalText;
-import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.catalogue.Output;
 import org.pinion.client.command.Options;
 import org.pinion.ipld.multiformats.Cid;
 
 /** One run of a command over HTTP, which fails in the reference's words. For one thread. */
-final class HttpCall extends ClientRun {
+final class HttpCall extends CommandRun {
     private final Surroundings around;
     private final ClientSettings settings;
     private final Options global;

@@ -22,15 +22,15 @@ import org.pinion.client.ApiException;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.TerminalText;
-import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.CommandRun;
 
 /** Finds the commands of third-party bundles. The peer is asked only about words that this program does not know. */
 final class PeerCommandLookup {
     /** A typing error should not wait long for a peer that does not respond; {@code --timeout} replaces this limit. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private List<Command<ClientRun>> commands = List.of();
+    private List<Command<CommandRun>> commands = List.of();
     private String failure = "";
     private @Nullable ApiException refusal;
 
@@ -58,14 +58,14 @@ final class PeerCommandLookup {
     }
 
     /** The known commands, followed by the peer's other ones. */
-    List<Command<? super ClientRun>> added(List<Command<? super ClientRun>> known) {
-        List<Command<? super ClientRun>> all = new ArrayList<>(known);
+    List<Command<CommandRun>> added(List<Command<CommandRun>> known) {
+        List<Command<CommandRun>> all = new ArrayList<>(known);
         all.addAll(besides(known));
         return all;
     }
 
     /** The peer's commands that are not among the known ones. */
-    List<Command<ClientRun>> besides(List<? extends Command<?>> known) {
+    List<Command<CommandRun>> besides(List<? extends Command<?>> known) {
         return commands.stream()
                 .filter(command ->
                         known.stream().noneMatch(other -> other.spellings().contains(command.path())))

@@ -16,8 +16,8 @@ package org.pinion.cli.ctl;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.CommandRun;
 
 /**
  * What the words of a command line select among some commands: a command, a group, or nothing.
@@ -30,7 +30,7 @@ import org.pinion.client.catalogue.Command;
  */
 record Selection(
         List<String> typed,
-        @Nullable Command<? super ClientRun> command,
+        @Nullable Command<CommandRun> command,
         List<Command<?>> members,
         boolean help,
         List<String> rest) {
@@ -41,10 +41,10 @@ record Selection(
      * @param line begins with the first word of the command
      * @param helpBefore whether the word {@code help} preceded the line
      */
-    static Selection of(List<? extends Command<? super ClientRun>> commands, List<String> line, boolean helpBefore) {
+    static Selection of(List<Command<CommandRun>> commands, List<String> line, boolean helpBefore) {
         String first = line.get(0);
         List<String> rest = new ArrayList<>(line.subList(1, line.size()));
-        Command<? super ClientRun> bare = spelled(commands, first);
+        Command<CommandRun> bare = spelled(commands, first);
         List<Command<?>> members = members(commands, first);
         if (members.isEmpty()) {
             return new Selection(List.of(first), bare, members, helpBefore, rest);
@@ -57,7 +57,7 @@ record Selection(
         }
         if (at < rest.size()) {
             String second = rest.get(at);
-            Command<? super ClientRun> member = spelled(commands, first + " " + second);
+            Command<CommandRun> member = spelled(commands, first + " " + second);
             boolean belongsToBare =
                     bare != null && (second.startsWith("-") || !bare.arguments().isEmpty());
             if (member != null || !belongsToBare) {
@@ -78,9 +78,8 @@ record Selection(
         return command == null && (members.isEmpty() || typed.size() > 1);
     }
 
-    private static @Nullable Command<? super ClientRun> spelled(
-            List<? extends Command<? super ClientRun>> commands, String words) {
-        for (Command<? super ClientRun> command : commands) {
+    private static @Nullable Command<CommandRun> spelled(List<Command<CommandRun>> commands, String words) {
+        for (Command<CommandRun> command : commands) {
             if (command.spellings().contains(words)) {
                 return command;
             }

@@ -16,58 +16,37 @@ package org.pinion.cli.ctl;
 import java.util.List;
 import java.util.Optional;
 import org.pinion.client.ApiException;
-import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.ContributedCommand;
 import org.pinion.common.features.FeatureCatalog;
 import org.pinion.common.features.FeatureEndpoints;
-import org.pinion.spi.endpoint.Parameter;
 
-/** A command of this distribution, run at a peer that may be of another release or lack its feature. */
+/** A command of this distribution, run at a peer that may be one of IPFS Cluster, or lack its feature. */
 record ShippedCommand(ContributedCommand declared) {
     private static final String WITHOUT_INVITATIONS =
             " Without invitations, start a new peer with the cluster secret and --bootstrap.";
 
-    Command<ClientRun> toCommand() {
-        Command<ClientRun> command = declared.toCommand(this::requireParameters);
+    Command<CommandRun> toCommand() {
+        Command<CommandRun> command = declared.toCommand();
         return command.withAction(call -> {
             try {
                 command.action().run(call);
             } catch (ApiException e) {
                 if (e.isUnknownRoute() || e.isAbsentFeature() || e.code() == 405) {
-                    peersDeclaration(call);
+                    requireDeclared(call);
                 }
                 throw e;
             }
         });
     }
 
-    /** A peer ignores the parameters that it does not know, which would turn a dry run into a real one. */
-    private void requireParameters(ClientRun call, List<String> optional) {
-        if (optional.isEmpty()) {
-            return;
-        }
-        List<String> known = peersDeclaration(call).parameters().stream()
-                .map(Parameter::name)
-                .toList();
-        for (String name : optional) {
-            if (!known.contains(name)) {
-                String shown = declared.form().arguments().contains(name) ? "<" + name + ">" : "--" + name;
-                throw call.failed(
-                        "running " + declared.form().words(),
-                        "the peer runs another release and would ignore " + shown
-                                + ", so nothing was done; upgrade the peer, or use the ipfs-cluster-ctl of its release");
-            }
-        }
-    }
-
-    /** Requests the peer's declaration of the same route, and fails with the reason if it has none. */
-    private ContributedCommand peersDeclaration(ClientRun call) {
+    /** Fails with the reason if the peer declares no command for the same route. */
+    private void requireDeclared(CommandRun call) {
         List<ContributedCommand> all = ContributedCommand.fetch(call.client());
-        return all.stream()
-                .filter(other -> route(other).equals(route(declared)))
-                .findFirst()
-                .orElseThrow(() -> new CtlException(CtlException.NO_SUCH_TOPIC, whyMissing(all)));
+        if (all.stream().noneMatch(other -> route(other).equals(route(declared)))) {
+            throw new CtlException(CtlException.NO_SUCH_TOPIC, whyMissing(all));
+        }
     }
 
     private static String route(ContributedCommand command) {
@@ -86,8 +65,8 @@ record ShippedCommand(ContributedCommand declared) {
             return FeatureCatalog.needs(subject, feature.get());
         }
         return subject + " is not available: the peer is still starting, or it runs "
-                + (ofPeer.isEmpty() ? "IPFS Cluster or " : "")
-                + "an earlier release of Pinion. Upgrade it, or name another peer with --host."
+                + (ofPeer.isEmpty() ? "IPFS Cluster" : "another release")
+                + ". Try again, or name another peer with --host."
                 + (declared.path().startsWith("/invitations") ? WITHOUT_INVITATIONS : "");
     }
 }

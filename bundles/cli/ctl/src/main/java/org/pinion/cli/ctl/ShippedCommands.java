@@ -18,8 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.pinion.client.catalogue.ClientRun;
 import org.pinion.client.catalogue.Command;
+import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.ContributedCommand;
 
 /** Reads the commands of the distribution's bundles from the files that the build writes, one for each first word. */
@@ -44,7 +44,7 @@ final class ShippedCommands {
     }
 
     /** The commands whose path or alias has that first word. */
-    List<Command<ClientRun>> beginningWith(String first) {
+    List<Command<CommandRun>> beginningWith(String first) {
         if (!first.matches("[a-z][a-z0-9-]*") || !Files.exists(folder.resolve(first + SUFFIX))) {
             return List.of();
         }

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.cluster.internal.Versions;
 
 /** Runs the program against a server that answers what the test wants, and keeps what was asked and printed. */
 final class Bench implements AutoCloseable {
@@ -58,6 +59,7 @@ final class Bench implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        runs(Versions.FULL);
         Thread thread = new Thread(this::serve);
         thread.setDaemon(true);
         thread.start();
@@ -71,6 +73,11 @@ final class Bench implements AutoCloseable {
         }
         answers.put(request, raw);
         return this;
+    }
+
+    /** Sets the version that the server reports. */
+    Bench runs(String version) {
+        return answer("GET /version", "{\"version\":\"" + version + "\"}");
     }
 
     Bench raw(String request, String answer) {

@@ -248,6 +248,7 @@ class CtlTest {
 
     @Test
     void credentialsComeFromTheOptionOrTheEnvironmentAndAreNeverPrinted() {
+        bench.raw("GET /version", "HTTP/1.1 404 Not Found\r\nConnection: close\r\n\r\n");
         bench.environment.put("CLUSTER_CREDENTIALS", "user:hidden");
         assertThat(bench.run("-f", "version")).isEqualTo(2);
         assertThat(bench.heads.get(0)).contains("Authorization: Basic dXNlcjpoaWRkZW4=");
@@ -405,9 +406,6 @@ class CtlTest {
         assertThat(bench.requests.stream().filter(line -> line.matches("GET /pins/" + CID + "(\\?.*)?")))
                 .as("two polls of a peer that cannot wait, and the status that is printed")
                 .hasSize(3);
-        bench.raw(
-                "GET /pins/" + CID + "/stored",
-                "HTTP/1.1 403 Forbidden\r\nConnection: close\r\n\r\n{\"code\":403,\"message\":\"forbidden\"}");
         bench.answer("GET /pins/" + CID, status(CID, "pinning"));
         assertThat(bench.run("pin", "add", "--wait", "--wait-timeout", "1001ms", CID))
                 .isEqualTo(62);

@@ -51,16 +51,15 @@ class SharedPinOptionsTest {
                 "add --merge -",
                 "pin add --merge bafkqaaa",
                 "pin set --name a bafkqaaa",
-                "publish bafkqaaa --name a --spread region"
+                "add --preserve-mode -",
+                "pin rm --dry-run --file -"
             })
     void aPeerThatWouldIgnoreAnOptionGetsNoWrite(String line) {
-        assertThat(bench.run(line.split(" "))).isEqualTo(1);
-        bench.answer(
-                "GET /openapi.json",
-                "{\"paths\":{\"/pins/{hash}\":{\"post\":{\"parameters\":[{\"name\":\"name\"}]}}}}");
-        assertThat(bench.run(line.split(" "))).isEqualTo(1);
-        assertThat(bench.err).contains("this peer cannot", "nothing was changed");
-        assertThat(bench.requests).containsOnly("GET /openapi.json");
+        for (String version : List.of("1.1.6", "1.1.6+pinion.0.4.0")) {
+            assertThat(bench.runs(version).run(line.split(" "))).isEqualTo(2);
+            assertThat(bench.out).contains("nothing was changed");
+        }
+        assertThat(bench.requests).containsOnly("GET /version");
     }
 
     @ParameterizedTest

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,10 +62,11 @@ class ShippedCommandsTest {
         "failures --enc json,GET /failed",
         "failed drop,POST /failed/drop"
     })
-    void aCommandAndItsAliasesSendOneRequest(String line, String request) {
+    void aCommandAndItsAliasesSendOneRequestAndCheckTheReleaseBeforeAChange(String line, String request) {
         bench.answer(request, "{}");
         assertThat(bench.run(line.split(" "))).isZero();
-        assertThat(bench.requests).containsExactly(request);
+        assertThat(bench.requests)
+                .isEqualTo(request.startsWith("GET") ? List.of(request) : List.of("GET /version", request));
     }
 
     @ParameterizedTest
@@ -146,12 +148,12 @@ class ShippedCommandsTest {
         assertThat(bench.run("failures", "mail", "--host", bench.host())).isOne();
     }
 
-    @Test
-    void anOptionThatThePeerWouldIgnoreStopsTheCommand() {
-        bench.answer("GET /commands", REMOVE.replace("dry-run", "other")).answer("POST /failed/drop", "{}");
-        assertThat(bench.run("failures", "rm", "--dry-run")).isOne();
-        assertThat(bench.err).contains("would ignore --dry-run");
-        assertThat(bench.requests).containsExactly("GET /commands");
+    @ParameterizedTest
+    @ValueSource(strings = {"failures rm --dry-run", "publish bafkqaaa --name a --spread region", "config set a.b c"})
+    void aPeerThatCouldMisreadAChangeDoesNotGetIt(String line) {
+        assertThat(bench.runs("1.1.6+pinion.0.4.0").run(line.split(" "))).isEqualTo(2);
+        assertThat(bench.out).contains("pinion.0.4.0", "nothing was changed; upgrade the peer");
+        assertThat(bench.requests).containsExactly("GET /version");
     }
 
     @ParameterizedTest
@@ -161,7 +163,7 @@ class ShippedCommandsTest {
         assertThat(bench.err).contains("'failures rm'", "IPFS Cluster");
         bench.answer("GET /commands", LIST);
         assertThat(bench.run(line.split(" "))).isEqualTo(3);
-        assertThat(bench.err).contains("runs an earlier release");
+        assertThat(bench.err).contains("runs another release");
         bench.answer("GET /commands", LIST.replace("/failed", "/jobs"));
         assertThat(bench.run(line.split(" "))).isEqualTo(3);
         assertThat(bench.err).contains("feature:install pinion-maintenance-failures");
@@ -188,7 +190,7 @@ class ShippedCommandsTest {
         assertThat(bench.run("--secret", "00", "failures", "rm")).isZero();
         assertThat(bench.run("failures", "rm", "--secret", "mine")).isZero();
         assertThat(bench.requests)
-                .containsExactly("POST /failed/drop", "GET /commands", "POST /failed/drop?secret=mine");
+                .containsExactly("GET /version", "POST /failed/drop", "GET /version", "POST /failed/drop?secret=mine");
     }
 
     @Test
@@ -244,6 +246,6 @@ class ShippedCommandsTest {
                 distribution.resolve("lib/programs/commands/peers.jsonl"),
                 "{\"words\":\"peers invite\",\"method\":\"POST\",\"path\":\"/invitations\"}");
         assertThat(bench.run("peers", "invite")).isEqualTo(3);
-        assertThat(bench.err).contains("IPFS Cluster or an earlier release", "--bootstrap");
+        assertThat(bench.err).contains("IPFS Cluster", "--bootstrap");
     }
 }

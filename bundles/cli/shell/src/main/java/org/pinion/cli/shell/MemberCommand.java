@@ -34,7 +34,7 @@ final class MemberCommand {
                 List.of(Example.of("{} 12D3KooW…", "adds a peer to the cluster")),
                 List.of(Encoding.option()),
                 call -> {
-                    PeerInfo peer = call.peers().addPeer(call.peer(call.argument(0), "parsing peer ID"));
+                    PeerInfo peer = call.client().addPeer(call.peer(call.argument(0), "parsing peer ID"));
                     call.print(
                             call.encoding().isJson()
                                     ? call.json().peer(peer)

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.shell.transport.ShellUser;
 import org.pinion.client.ClusterClient;
-import org.pinion.client.catalogue.ClientRun;
+import org.pinion.client.catalogue.CommandRun;
 import org.pinion.client.catalogue.Encoding;
 import org.pinion.client.command.Options;
 import org.pinion.ipld.multiformats.Cid;
@@ -29,7 +29,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.query.PeerNames;
 
 /** One run of a command in the process of the peer, through its endpoints or its services. For one thread. */
-final class ShellCall extends ClientRun {
+final class ShellCall extends CommandRun {
     private final Services services;
     private final ShellUser user;
     private final Screen screen;

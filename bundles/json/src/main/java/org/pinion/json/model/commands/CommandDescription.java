@@ -14,11 +14,10 @@
 package org.pinion.json.model.commands;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
 
-/** An item of {@code GET /commands}: the command of an endpoint. Earlier releases leave out the optional fields. */
+/** An item of {@code GET /commands}: the command of an endpoint. */
 public record CommandDescription(
         String words,
         String summary,
@@ -28,15 +27,11 @@ public record CommandDescription(
         List<String> arguments,
         List<CommandParameter> parameters,
         List<CommandColumn> columns,
-        @DocumentField(optional = true) @Nullable List<CommandColumn> terminalColumns,
+        List<CommandColumn> terminalColumns,
         String template,
-        @DocumentField(optional = true) @Nullable String description,
-        @DocumentField(optional = true) @Nullable List<CommandExample> examples,
-        @DocumentField(optional = true) @Nullable List<String> aliases,
-
-        @DocumentField(value = "The command of which this item is another spelling; otherwise empty", optional = true)
-        @Nullable
-        String aliasOf)
+        String description,
+        List<CommandExample> examples,
+        List<String> aliases)
         implements Document {
     /** An argument or an option. */
     public record CommandParameter(

@@ -88,7 +88,7 @@ final class S3Setup {
         return switch (outcome.kind()) {
             case ANSWERED -> " serves S3 at " + outcome.orThrow().url();
             case UNSUPPORTED ->
-                " does not serve S3, because it is starting or runs an earlier release; there, run"
+                " does not serve S3, because it is starting or lacks the feature; there, run"
                         + " \"feature:install pinion-s3\" in its shell, and repeat this command";
             case UNREACHABLE -> " is unreachable, and switches S3 on when it returns: " + outcome.error();
             case FAILED -> " does not serve S3: " + outcome.error();

@@ -178,8 +178,7 @@ public final class KuboSource extends ImportSource {
         }
         List<PeerId> holders;
         try {
-            // IPFS Cluster and earlier releases pin every add recursively, so the block is stored first where that is
-            // allowed.
+            // IPFS Cluster pins every add recursively, so the block is stored first where that is allowed.
             holders = upload(pin, cluster, car -> cluster.store(car, options, false));
         } catch (ApiException e) {
             if (e.code() != 403) {
