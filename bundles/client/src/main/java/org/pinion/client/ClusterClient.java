@@ -25,9 +25,11 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pinion.client.http.TextUpload;
 import org.pinion.client.upload.MultipartBody;
+import org.pinion.common.http.wire.ClientConnection;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.records.ImportedRecords;
@@ -66,7 +68,12 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
 
     /** A client that connects when it is used. */
     public ClusterClient(ClientSettings settings) {
-        this.http = new HttpTransport(settings);
+        this.http = new HttpTransport(settings, null);
+    }
+
+    /** For Pinion's shell only: a client that calls the endpoints of the peer in whose process it runs. */
+    public ClusterClient(ClientSettings settings, Supplier<ClientConnection> inProcess) {
+        this.http = new HttpTransport(settings, inProcess);
     }
 
     /** Offsets of the times in the latest answer. */

@@ -17,16 +17,17 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.pinion.client.http.Redirect;
-import org.pinion.client.http.SocketConnector;
 import org.pinion.client.http.Urls;
+import org.pinion.common.http.ProxyVariables;
 import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.common.http.wire.HttpResponse;
+import org.pinion.common.http.wire.Link;
+import org.pinion.common.http.wire.SocketConnector;
 
 /**
  * What is behind an {@code http} or {@code https} URL. Redirects are followed, proxies and trusted authorities are those of
@@ -75,9 +76,8 @@ public final class Download extends FilterInputStream {
             HttpConnection connection = connect(at, environment);
             boolean taken = false;
             try {
-                connection.deadline(System.nanoTime() + SILENCE.toNanos());
                 connection.send("GET", at.target(), headers(known ? uri.getUserInfo() : ""));
-                HttpConnection.Answer answer = connection.read("GET");
+                HttpResponse answer = connection.read("GET");
                 if (!Redirect.is(answer, "GET")) {
                     // 203 comes from proxies; the others bring nothing, or a part
                     if (answer.status() != 200 && answer.status() != 203) {
@@ -98,8 +98,10 @@ public final class Download extends FilterInputStream {
     }
 
     private static HttpConnection connect(Redirect at, Map<String, String> environment) throws IOException {
-        SocketConnector sockets = new SocketConnector(at.https(), true, null, Proxies.of(environment)::of);
-        return new HttpConnection(sockets.open(at.address(), ClientSettings.CONNECT_TIMEOUT));
+        SocketConnector sockets = new SocketConnector(at.https(), true, null, new ProxyVariables(environment));
+        Link link = sockets.open(at.address(), ClientSettings.CONNECT_TIMEOUT);
+        link.readTimeout(SILENCE);
+        return new HttpConnection(link);
     }
 
     private static Map<String, String> headers(String user) {
@@ -108,23 +110,9 @@ public final class Download extends FilterInputStream {
         headers.put("Accept", "*/*");
         headers.put("Connection", "close");
         if (!user.isEmpty()) {
-            headers.put(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)));
+            headers.put("Authorization", HttpConnection.basicAuthorization(user));
         }
         return headers;
-    }
-
-    @Override
-    public int read() throws IOException {
-        connection.deadline(System.nanoTime() + SILENCE.toNanos());
-        return super.read();
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-        connection.deadline(System.nanoTime() + SILENCE.toNanos());
-        return super.read(target, offset, length);
     }
 
     @Override

@@ -18,15 +18,20 @@ import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pinion.client.http.PathPrefix;
 import org.pinion.client.http.Redirect;
-import org.pinion.client.http.SocketConnector;
 import org.pinion.client.http.Urls;
+import org.pinion.common.http.ProxyVariables;
+import org.pinion.common.http.wire.ClientConnection;
 import org.pinion.common.http.wire.ConnectionPool;
 import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.common.http.wire.HttpResponse;
+import org.pinion.common.http.wire.Link;
+import org.pinion.common.http.wire.SocketConnector;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
@@ -66,7 +71,7 @@ public final class ExternalApi implements AutoCloseable {
         if (!authorization.chars().allMatch(c -> c >= 0x20 && c < 0x7f)) {
             throw new IllegalArgumentException("the token contains a line break or a character that is not ASCII");
         }
-        this.sockets = new SocketConnector(https, true, null, Proxies.of(environment)::of);
+        this.sockets = new SocketConnector(https, true, null, new ProxyVariables(environment));
         this.idleTimeout = idleTimeout;
         headers.put("User-Agent", "pinion-client");
         headers.put("Accept", "application/json, */*");
@@ -107,7 +112,7 @@ public final class ExternalApi implements AutoCloseable {
      * @throws IOException if there is no response
      */
     public Response request(String method, String target) throws IOException {
-        HttpConnection idle = connections.takeIdle();
+        ClientConnection idle = connections.takeIdle();
         if (idle != null) {
             try {
                 return send(idle, method, target);
@@ -117,18 +122,20 @@ public final class ExternalApi implements AutoCloseable {
                 }
             }
         }
-        HttpConnection fresh = new HttpConnection(sockets.open(address, ClientSettings.CONNECT_TIMEOUT));
+        Duration timeout = Collections.min(List.of(idleTimeout, ClientSettings.CONNECT_TIMEOUT));
+        Link link = sockets.open(address, timeout);
+        link.readTimeout(idleTimeout);
+        ClientConnection fresh = new HttpConnection(link);
         connections.takeIn(fresh);
         return send(fresh, method, target);
     }
 
-    private Response send(HttpConnection connection, String method, String target) throws IOException {
+    private Response send(ClientConnection connection, String method, String target) throws IOException {
         Map<String, String> head = new LinkedHashMap<>(headers);
         if (method.equals("POST")) {
             head.put("Content-Length", "0");
         }
         try {
-            connection.deadline(System.nanoTime() + idleTimeout.toNanos());
             connection.send(method, pathPrefix + target, head);
             return new Response(connection, connection.read(method));
         } catch (IOException e) {
@@ -144,11 +151,11 @@ public final class ExternalApi implements AutoCloseable {
 
     /** A response, whose body is read from this stream. The caller closes it. For one thread. */
     public final class Response extends InputStream {
-        private final HttpConnection connection;
-        private final HttpConnection.Answer answer;
+        private final ClientConnection connection;
+        private final HttpResponse answer;
         private boolean closed;
 
-        private Response(HttpConnection connection, HttpConnection.Answer answer) {
+        private Response(ClientConnection connection, HttpResponse answer) {
             this.connection = connection;
             this.answer = answer;
         }
@@ -165,7 +172,7 @@ public final class ExternalApi implements AutoCloseable {
 
         /** The trailers with a name in lower case, once the body has been read; empty if there are none. */
         public String trailer(String name) {
-            return String.join("; ", answer.body().trailers().getOrDefault(name, List.of()));
+            return answer.trailer(name);
         }
 
         @Override
@@ -179,7 +186,6 @@ public final class ExternalApi implements AutoCloseable {
             if (closed) {
                 throw new IOException("the response is closed");
             }
-            connection.deadline(System.nanoTime() + idleTimeout.toNanos());
             return answer.body().read(target, offset, length);
         }
 

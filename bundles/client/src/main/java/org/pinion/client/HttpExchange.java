@@ -18,13 +18,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.DateTimeException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.pinion.client.http.Redirect;
+import org.pinion.common.http.wire.ClientConnection;
 import org.pinion.common.http.wire.ConnectionPool;
-import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.common.http.wire.HttpResponse;
 import org.pinion.spi.http.internal.StreamEnd;
 
 /** A request that was answered without an error; its body is still to be read. */
@@ -32,8 +31,8 @@ final class HttpExchange implements AutoCloseable {
     private static final String STREAM_ERROR = "x-stream-error";
 
     private final ConnectionPool connections;
-    private final HttpConnection connection;
-    private final HttpConnection.Answer answer;
+    private final ClientConnection connection;
+    private final HttpResponse answer;
     private final Request request;
     private final InputStream body;
     private boolean ended;
@@ -47,7 +46,7 @@ final class HttpExchange implements AutoCloseable {
      */
     record Request(String line, Offsets offsets, Function<IOException, String> reason) {}
 
-    HttpExchange(ConnectionPool connections, HttpConnection connection, HttpConnection.Answer answer, Request request) {
+    HttpExchange(ConnectionPool connections, ClientConnection connection, HttpResponse answer, Request request) {
         this.connections = connections;
         this.connection = connection;
         this.answer = answer;
@@ -121,9 +120,7 @@ final class HttpExchange implements AutoCloseable {
         } catch (IOException e) {
             throw broken(e);
         }
-        String text = answer.body().trailers().getOrDefault(STREAM_ERROR, List.of()).stream()
-                .filter(value -> !value.isEmpty())
-                .collect(Collectors.joining("; "));
+        String text = answer.trailer(STREAM_ERROR);
         if (!text.isEmpty()) {
             throw new ApiException(500, text);
         }
@@ -134,7 +131,7 @@ final class HttpExchange implements AutoCloseable {
         return !(body instanceof EndRecordInput)
                 && !isWithoutContent()
                 && answer.header("trailer").toLowerCase(Locale.ROOT).contains(STREAM_ERROR)
-                && !answer.body().trailers().containsKey(STREAM_ERROR);
+                && !answer.trailers().containsKey(STREAM_ERROR);
     }
 
     /** Whether a proxy has left its mark. Peers of IPFS Cluster send no {@code Server} header. */

@@ -22,22 +22,24 @@ import java.math.BigDecimal;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.http.PathPrefix;
 import org.pinion.client.http.Redirect;
-import org.pinion.client.http.SocketConnector;
 import org.pinion.client.http.StreamedBody;
 import org.pinion.client.http.Urls;
+import org.pinion.common.http.wire.ClientConnection;
 import org.pinion.common.http.wire.ConnectionPool;
 import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.common.http.wire.HttpResponse;
 import org.pinion.common.http.wire.Link;
+import org.pinion.common.http.wire.SocketConnector;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
@@ -52,36 +54,34 @@ final class HttpTransport implements AutoCloseable {
 
     private final ClientSettings settings;
     private final SocketConnector sockets;
+    private final @Nullable Supplier<ClientConnection> inProcess;
     private final Offsets offsets = new Offsets();
     private final PeerRelease release = new PeerRelease(this);
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final ConnectionPool connections = new ConnectionPool();
 
-    HttpTransport(ClientSettings settings) {
+    /** @param inProcess makes the connections, in place of sockets and transports; null if those are used */
+    HttpTransport(ClientSettings settings, @Nullable Supplier<ClientConnection> inProcess) {
+        this.inProcess = inProcess;
         this.settings = settings;
         this.sockets = sockets(settings.https());
         headers.put("User-Agent", "pinion-client");
         headers.put("Accept", "application/json");
         headers.put(StreamEnd.HEADER, StreamEnd.RECORD);
-        settings.credentials().ifPresent(pair -> {
-            String full = pair.indexOf(':') < 0 ? pair + ":" : pair;
-            headers.put(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(full.getBytes(StandardCharsets.UTF_8)));
-        });
+        settings.credentials().ifPresent(pair -> headers.put("Authorization", HttpConnection.basicAuthorization(pair)));
         settings.token().ifPresent(token -> headers.put("Authorization", "Bearer " + token));
     }
 
     private SocketConnector sockets(boolean https) {
         return new SocketConnector(
-                https, settings.checkCertificate(), settings.tls().orElse(null), settings.proxies()::of);
+                https, settings.checkCertificate(), settings.tls().orElse(null), settings.proxies().variables);
     }
 
     /** What follows the head of a request. */
     private interface Body {
         Body NONE = connection -> {};
 
-        void send(HttpConnection connection) throws IOException;
+        void send(ClientConnection connection) throws IOException;
 
         default boolean isRepeatable() {
             return true;
@@ -199,7 +199,7 @@ final class HttpTransport implements AutoCloseable {
         Map<String, String> head = body.headers(headers);
         Body started = new Body() {
             @Override
-            public void send(HttpConnection connection) throws IOException {
+            public void send(ClientConnection connection) throws IOException {
                 if (!body.start()) {
                     throw new IOException("what was sent before cannot be read again");
                 }
@@ -347,7 +347,7 @@ final class HttpTransport implements AutoCloseable {
     /** Asks a server that only another one named. */
     private HttpExchange away(Redirect to, String method, Map<String, String> head, Body body) throws IOException {
         Link channel = sockets(to.https()).open(to.address(), settings.connectTimeout());
-        HttpConnection connection = new HttpConnection(channel, true, "");
+        ClientConnection connection = new HttpConnection(channel, true, "");
         connections.takeIn(connection);
         return ask(connection, method, to.target(), head, body);
     }
@@ -361,7 +361,7 @@ final class HttpTransport implements AutoCloseable {
         StringJoiner failures = new StringJoiner("; ");
         IOException last = new IOException("no endpoint");
         for (Multiaddr endpoint : settings.endpoints()) {
-            HttpConnection used = connections.takeIdle();
+            ClientConnection used = connections.takeIdle();
             if (used != null) {
                 try {
                     return ask(used, method, target.apply(used.pathPrefix()), head, body);
@@ -372,9 +372,10 @@ final class HttpTransport implements AutoCloseable {
                     }
                 }
             }
-            HttpConnection fresh = null;
+            ClientConnection fresh = null;
             try {
-                fresh = connect(endpoint);
+                fresh = inProcess == null ? connect(endpoint) : inProcess.get();
+                connections.takeIn(fresh);
                 return ask(fresh, method, target.apply(fresh.pathPrefix()), head, body);
             } catch (IOException e) {
                 last = e;
@@ -390,7 +391,7 @@ final class HttpTransport implements AutoCloseable {
         throw new ApiException(failures.toString(), last);
     }
 
-    private HttpConnection connect(Multiaddr endpoint) throws IOException {
+    private ClientConnection connect(Multiaddr endpoint) throws IOException {
         Transport transport = null;
         for (Transport other : settings.transports()) {
             transport = other.takes(endpoint) ? other : transport;
@@ -400,16 +401,12 @@ final class HttpTransport implements AutoCloseable {
             millis = Math.max(1, Math.min(millis, settings.timeout().toMillis()));
         }
         Duration timeout = Duration.ofMillis(millis);
-        Link link = transport == null
-                ? sockets.open(endpoint, timeout)
-                : new ChannelLink(transport.open(endpoint, timeout));
-        HttpConnection connection = new HttpConnection(link, false, PathPrefix.of(endpoint));
-        connections.takeIn(connection);
-        return connection;
+        Link link = transport == null ? sockets.open(endpoint, timeout) : transport.open(endpoint, timeout);
+        return new HttpConnection(link, false, PathPrefix.of(endpoint));
     }
 
     private HttpExchange ask(
-            HttpConnection connection, String method, String target, Map<String, String> head, Body body)
+            ClientConnection connection, String method, String target, Map<String, String> head, Body body)
             throws IOException {
         boolean asked = false;
         try {
@@ -418,7 +415,7 @@ final class HttpTransport implements AutoCloseable {
                             ? 0
                             : System.nanoTime() + settings.timeout().toNanos());
             connection.send(method, target, head);
-            HttpConnection.Answer answer = head.containsKey("Expect") ? connection.early(method) : null;
+            HttpResponse answer = head.containsKey("Expect") ? connection.early(method) : null;
             if (answer == null || answer.status() < 300) {
                 body.send(connection);
             }
@@ -443,7 +440,7 @@ final class HttpTransport implements AutoCloseable {
     }
 
     /** What an answer with an error says. */
-    private ApiException failure(HttpConnection.Answer answer) throws IOException {
+    private ApiException failure(HttpResponse answer) throws IOException {
         byte[] body = answer.body().readNBytes(MAX_ERROR_BYTES);
         try {
             JsonIn json = new JsonIn(new ByteArrayInputStream(body), offsets);
@@ -468,6 +465,9 @@ final class HttpTransport implements AutoCloseable {
                     + seconds.stripTrailingZeros().toPlainString() + " s";
         }
         String text = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
+        if (text != null && text.endsWith(SocketConnector.NO_TLS)) {
+            return text + ", or add force-http to basic-auth";
+        }
         return text == null || text.isEmpty() ? e.getClass().getSimpleName() : text.replaceAll("[\r\n]+ *", " ");
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.common.OverloadHeaders;
 import org.pinion.common.Waits;
 import org.pinion.common.http.HttpNumbers;
-import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.common.http.wire.HttpResponse;
 
 /** Repeats a request that a busy peer has refused without starting it, after the time that the peer asks for. For one thread. */
 final class OverloadRetries {
@@ -37,7 +37,7 @@ final class OverloadRetries {
     }
 
     /** How long a response asks the client to wait before it repeats the request; null unless that is safe. */
-    static @Nullable Duration requestedDelay(HttpConnection.Answer answer) {
+    static @Nullable Duration requestedDelay(HttpResponse answer) {
         OptionalLong seconds = HttpNumbers.parse(answer.header("retry-after"));
         boolean isRepeatable = answer.status() == 503
                 && answer.header(OverloadHeaders.NOT_STARTED.toLowerCase(Locale.ROOT))

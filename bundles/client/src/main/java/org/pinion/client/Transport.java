@@ -14,11 +14,9 @@
 package org.pinion.client;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
-import java.util.Map;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.common.http.wire.Link;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
@@ -42,43 +40,13 @@ public interface Transport extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** Bytes in both directions. One thread may read while another one writes. */
+    /**
+     * Bytes in both directions. One thread may read while another one writes. An implementation provides {@code host}, {@code in},
+     * {@code out}, {@code readTimeout} and {@code close}.
+     */
     @ConsumerType
-    interface Channel extends AutoCloseable {
-        /** What to put into the Host header. */
-        String host();
-
-        /** What stands before the path in requests: nothing, or the server's address when a proxy takes them. */
-        default String base() {
-            return "";
-        }
-
-        /** Headers that every request has because of the way it goes. */
-        default Map<String, String> headers() {
-            return Map.of();
-        }
-
-        /** What the other side sends. */
-        InputStream in() throws IOException;
-
-        /** What is sent to the other side, at {@code flush} at the latest. */
-        OutputStream out() throws IOException;
-
-        /** How long one read may wait before it fails with {@link java.net.SocketTimeoutException}; zero = no limit. */
-        void readTimeout(Duration timeout) throws IOException;
-
-        /** Whether a second request may follow the first. */
-        default boolean keepsAlive() {
-            return true;
-        }
-
-        /** Ends both directions after an exchange that was complete. From any thread: what waits fails. */
+    interface Channel extends Link, AutoCloseable {
         @Override
         void close();
-
-        /** Ends both directions in the middle of an exchange. From any thread: what waits fails. */
-        default void abort() {
-            close();
-        }
     }
 }

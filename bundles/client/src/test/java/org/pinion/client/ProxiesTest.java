@@ -16,12 +16,14 @@ package org.pinion.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pinion.client.http.ProxyServer;
+import org.pinion.common.http.ProxyServer;
+import org.pinion.common.http.ProxyVariables;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 class ProxiesTest {
@@ -52,20 +54,22 @@ class ProxiesTest {
                 "fd00::1|9094|fd00::/8|false",
                 "fd00::1|9094|[fd00::1]:9094|false",
             })
-    void whatGoesThroughTheProxyIsDecidedAsByGo(String host, int port, String none, boolean proxied) {
-        Proxies proxies = Proxies.of(Map.of("HTTP_PROXY", "proxy.example:3128", "no_proxy", none == null ? "" : none));
-        assertThat(proxies.of(false, host, port).isPresent()).isEqualTo(proxied);
-        assertThat(proxies.of(true, host, port)).isEmpty();
+    void whatGoesThroughTheProxyIsDecidedAsByGo(String host, int port, String none, boolean proxied)
+            throws IOException {
+        ProxyVariables proxies =
+                new ProxyVariables(Map.of("HTTP_PROXY", "proxy.example:3128", "no_proxy", none == null ? "" : none));
+        assertThat(proxies.select(false, host, port).isPresent()).isEqualTo(proxied);
+        assertThat(proxies.select(true, host, port)).isEmpty();
     }
 
     @Test
-    void proxiesAreReadWithSchemePortAndUser() {
-        Proxies proxies =
-                Proxies.of(Map.of("http_proxy", "socks5://s", "HTTPS_PROXY", "https://me:word@[fd00::2]:8443"));
-        assertThat(proxies.of(false, "a", 1)).contains(new ProxyServer("socks5", "s", 1080, ""));
-        assertThat(proxies.of(true, "a", 1)).contains(new ProxyServer("https", "fd00::2", 8443, "me:word"));
+    void proxiesAreReadWithSchemePortAndUser() throws IOException {
+        ProxyVariables proxies =
+                new ProxyVariables(Map.of("http_proxy", "socks5://s", "HTTPS_PROXY", "https://me:word@[fd00::2]:8443"));
+        assertThat(proxies.select(false, "a", 1)).contains(new ProxyServer("socks5", "s", 1080, ""));
+        assertThat(proxies.select(true, "a", 1)).contains(new ProxyServer("https", "fd00::2", 8443, "me:word"));
         for (String wrong : List.of("ftp://x", "http://me:hush@", "http://me:hush@a b")) {
-            assertThatThrownBy(() -> Proxies.of(Map.of("HTTP_PROXY", wrong)).of(false, "a", 1))
+            assertThatThrownBy(() -> new ProxyVariables(Map.of("HTTP_PROXY", wrong)).select(false, "a", 1))
                     .hasMessageContaining("HTTP_PROXY")
                     .hasMessageNotContaining("hush");
         }

@@ -32,6 +32,7 @@ public final class ChunkedOutput {
     private static final int KEPT_BYTES = 4096;
 
     private final OutputStream out;
+    private final boolean framed;
     private final byte[] buffer = new byte[BUFFER_BYTES];
     /** Where the next byte of the chunk goes. */
     private int at = HEAD_BYTES;
@@ -42,7 +43,9 @@ public final class ChunkedOutput {
     private boolean isReading;
     private volatile boolean hasSent;
 
-    ChunkedOutput(OutputStream out) {
+    /** @param framed false for a receiver in this process, which gets the bare bytes, and the end as a close */
+    ChunkedOutput(OutputStream out, boolean framed) {
+        this.framed = framed;
         this.out = out;
     }
 
@@ -83,7 +86,7 @@ public final class ChunkedOutput {
      * a connection on which a body stalls, and HTTP has no empty chunk. Any thread.
      */
     synchronized void keepAlive() throws IOException {
-        if (isReading && !hasSent && from < at) {
+        if (framed && isReading && !hasSent && from < at) {
             out.write(new byte[] {'1', '\r', '\n', buffer[from++], '\r', '\n'});
             out.flush();
         }
@@ -107,13 +110,19 @@ public final class ChunkedOutput {
 
     void end() throws IOException {
         flush();
-        out.write("0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        out.flush();
+        if (framed) {
+            out.write("0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            out.flush();
+        } else {
+            out.close();
+        }
     }
 
     /** Sends what was collected. */
     public void flush() throws IOException {
-        if (at > from) {
+        if (!framed) {
+            out.write(buffer, from, at - from);
+        } else if (at > from) {
             byte[] head = (Integer.toHexString(at - from) + "\r\n").getBytes(StandardCharsets.US_ASCII);
             int start = from - head.length;
             System.arraycopy(head, 0, buffer, start, head.length);

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
-import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.common.http.wire.HttpResponse;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
@@ -37,7 +37,7 @@ public record Redirect(String url, boolean https, String host, int port, String 
     private static final int SEE_OTHER = 303;
 
     /** Whether a response redirects the same request; 303 does so only for GET. */
-    public static boolean is(HttpConnection.Answer answer, String method) {
+    public static boolean is(HttpResponse answer, String method) {
         boolean moved =
                 SAME_REQUEST.contains(answer.status()) || (answer.status() == SEE_OTHER && method.equals("GET"));
         return moved && !answer.header("location").isEmpty();

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.OverloadHeaders;
-import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.common.http.wire.ClientConnection;
 
 /**
  * The body of a request, from a source that can be read only once. {@link #run} is for the sender's thread; the other
@@ -85,8 +85,8 @@ public abstract class StreamedBody {
     }
 
     /** Sends everything; a source that fails ends the connection. */
-    public final void run(HttpConnection connection) {
-        ChunkedOutput out = new ChunkedOutput(connection.out());
+    public final void run(ClientConnection connection) {
+        ChunkedOutput out = new ChunkedOutput(connection.out(), connection.needsChunks());
         AtomicReference<@Nullable ChunkedOutput> sending = new AtomicReference<>(out);
         keepAliveLater(sending);
         try {

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /**
- * The client's HTTP/1.1 stack: sockets, TLS, proxies, redirects and request bodies. It knows nothing of
+ * The client's URLs, redirects and request bodies. It knows nothing of
  * the REST API and is not exported; its public classes are not part of the client's contract.
  */
 @NullMarked

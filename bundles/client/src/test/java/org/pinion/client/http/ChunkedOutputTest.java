@@ -29,17 +29,19 @@ import org.junit.jupiter.api.Test;
 
 class ChunkedOutputTest {
     private final List<byte[]> writes = new ArrayList<>();
-    private final ChunkedOutput out = new ChunkedOutput(new OutputStream() {
-        @Override
-        public void write(int one) {
-            throw new IllegalStateException("single bytes are slow");
-        }
+    private final ChunkedOutput out = new ChunkedOutput(
+            new OutputStream() {
+                @Override
+                public void write(int one) {
+                    throw new IllegalStateException("single bytes are slow");
+                }
 
-        @Override
-        public void write(byte[] source, int offset, int length) {
-            writes.add(Arrays.copyOfRange(source, offset, offset + length));
-        }
-    });
+                @Override
+                public void write(byte[] source, int offset, int length) {
+                    writes.add(Arrays.copyOfRange(source, offset, offset + length));
+                }
+            },
+            true);
 
     @Test
     void smallPiecesAreOneChunkInOneWrite() throws IOException {

@@ -17,9 +17,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.time.Duration;
 import org.eclipse.jetty.client.ContentResponse;
 import org.pinion.api.common.pins.ClusterAddCommand;
 import org.pinion.ipld.multiformats.Cid;
@@ -37,7 +35,7 @@ import org.pinion.spi.http.internal.PinParameters;
  */
 record FilesTarget(Node node, Exchange client, String path) implements ClusterAddCommand.FilesFolder {
     /** The node may have to fetch the root of what other peers hold. */
-    private static final long TIMEOUT_SECONDS = 120;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** An empty path is the root. */
     FilesTarget {
@@ -65,17 +63,13 @@ record FilesTarget(Node node, Exchange client, String path) implements ClusterAd
         }
         String what = "to-files: " + command + " " + String.join(" ", arguments) + ": ";
         try {
-            ContentResponse answer = node.authorize(node.request("POST", target.toString()), client)
-                    .timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .send();
+            ContentResponse answer =
+                    node.send(node.authorize(node.request("POST", target.toString()), client), TIMEOUT);
             if (answer.getStatus() != 200) {
                 throw new ClusterException(ErrorCode.INTERNAL, what + message(answer));
             }
-        } catch (ExecutionException | TimeoutException e) {
-            throw new ClusterException(ErrorCode.INTERNAL, what + Replies.unreachable(node.address(), e), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted: the IPFS proxy is stopping", e);
+        } catch (IOException e) {
+            throw new ClusterException(ErrorCode.INTERNAL, what + e.getMessage(), e);
         }
     }
 

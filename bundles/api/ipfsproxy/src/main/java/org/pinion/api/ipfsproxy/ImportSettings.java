@@ -22,9 +22,6 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.client.ContentResponse;
@@ -76,14 +73,11 @@ final class ImportSettings {
 
     private Map<String, String> ask(Exchange client, Map<String, String> before) {
         try {
-            ContentResponse answer = node.authorize(node.request("POST", "/api/v0/config?arg=Import"), client)
-                    .timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .send();
+            ContentResponse answer =
+                    node.send(node.authorize(node.request("POST", "/api/v0/config?arg=Import"), client), TIMEOUT);
             return answer.getStatus() == 200 ? read(answer.getContent()) : Map.of();
-        } catch (IOException | ExecutionException | TimeoutException e) {
-            Replies.LOG.warn("Import settings are not known: {}", Replies.unreachable(node.address(), e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            Replies.LOG.warn("Import settings are not known: {}", e.getMessage());
         }
         return before;
     }

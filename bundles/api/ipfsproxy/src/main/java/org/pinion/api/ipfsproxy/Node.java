@@ -13,14 +13,18 @@
  */
 package org.pinion.api.ipfsproxy;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.eclipse.jetty.client.ContentResponse;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.ProxyAuthenticationProtocolHandler;
 import org.eclipse.jetty.client.RedirectProtocolHandler;
@@ -107,6 +111,22 @@ final class Node implements AutoCloseable {
     Request authorize(Request request, Exchange client) {
         return request.headers(
                 fields -> credentials.apply(client).ifPresent(value -> fields.put("Authorization", value)));
+    }
+
+    /**
+     * Sends a request, and waits for the whole of its small response.
+     *
+     * @throws IOException if there is none in time; the message names the node and what to check
+     */
+    ContentResponse send(Request request, Duration timeout) throws IOException {
+        try {
+            return request.timeout(timeout.toMillis(), TimeUnit.MILLISECONDS).send();
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(Replies.unreachable(address, e), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted: the IPFS proxy is stopping", e);
+        }
     }
 
     /** As {@link #request}, for an answer of any length; to be ended. */

@@ -13,6 +13,7 @@
  */
 package org.pinion.api.ipfsproxy;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,9 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.http.HttpFields;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +75,7 @@ final class NodeHeaders {
     }
 
     private Optional<HttpFields> ask(String method, String path, Exchange asking) {
-        Request request = node.request(method, path).timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        Request request = node.request(method, path);
         if (method.equals("OPTIONS")) {
             request.headers(fields -> {
                 asking.request().header("origin").ifPresent(origin -> fields.put("Origin", origin));
@@ -87,11 +85,9 @@ final class NodeHeaders {
             node.authorize(request, asking);
         }
         try {
-            return Optional.of(request.send().getHeaders());
-        } catch (TimeoutException | ExecutionException e) {
-            Replies.LOG.warn("headers of {} {} are missing: {}", method, path, Replies.unreachable(node.address(), e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return Optional.of(node.send(request, TIMEOUT).getHeaders());
+        } catch (IOException e) {
+            Replies.LOG.warn("headers of {} {} are missing: {}", method, path, e.getMessage());
         }
         return Optional.empty();
     }

@@ -13,11 +13,9 @@
  */
 package org.pinion.api.ipfsproxy;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.client.Request;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -52,23 +50,17 @@ final class NodeOriginPolicy {
 
     private boolean allows(String origin, Exchange.Request from) {
         Request preflight = node.request("OPTIONS", from.rawTarget().replaceFirst("\\?.*", ""))
-                .timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .headers(fields -> {
                     fields.put("Origin", origin).put("Access-Control-Request-Method", "POST");
                     // A Kubo with API.Authorizations requires credentials for preflights too.
                     from.header("authorization").ifPresent(value -> fields.put("Authorization", value));
                 });
         try {
-            return preflight.send().getHeaders().getValuesList("Access-Control-Allow-Origin").stream()
+            return node.send(preflight, TIMEOUT).getHeaders().getValuesList("Access-Control-Allow-Origin").stream()
                     .anyMatch(allowed -> allowed.equals("*") || allowed.equals(origin));
-        } catch (TimeoutException | ExecutionException e) {
+        } catch (IOException e) {
             throw new ClusterException(
-                    ErrorCode.UNAVAILABLE,
-                    "cannot check the origin " + origin + ": " + Replies.unreachable(node.address(), e),
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "interrupted: the IPFS proxy is stopping", e);
+                    ErrorCode.UNAVAILABLE, "cannot check the origin " + origin + ": " + e.getMessage(), e);
         }
     }
 }

@@ -18,10 +18,10 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import org.pinion.client.http.NoProxy;
 import org.pinion.client.http.PathPrefix;
 import org.pinion.client.http.Redirect;
 import org.pinion.client.http.Urls;
+import org.pinion.common.http.NoProxy;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
@@ -83,7 +83,7 @@ record ApiAddress(Multiaddr multiaddr, String scheme) {
     }
 
     boolean isOnThisMachine() {
-        return multiaddr.has("unix") || NoProxy.isLoopback(host()) || host().equals("localhost");
+        return multiaddr.has("unix") || NoProxy.isLoopback(host());
     }
 
     private String host() {

@@ -24,6 +24,7 @@ import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.FolderLock;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.StoppedPeer;
+import org.pinion.client.ExternalApi;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import picocli.CommandLine.Command;
@@ -84,9 +85,10 @@ final class LeaveCommand implements Callable<Integer> {
 
     private String unpin(IpfsNode node, TrackedPins pins) throws IOException {
         long unpinned = 0;
-        try (Cursor<Cid> made = pins.made()) {
+        try (Cursor<Cid> made = pins.made();
+                ExternalApi client = node.client()) {
             for (Cid cid = made.next(); cid != null; cid = made.next()) {
-                if (node.unpin(cid.toString()) && ++unpinned % TOLD_EVERY == 0) {
+                if (node.unpin(client, cid.toString()) && ++unpinned % TOLD_EVERY == 0) {
                     parent.surroundings.out().println(unpinned + " unpinned...");
                     parent.surroundings.out().flush();
                 }

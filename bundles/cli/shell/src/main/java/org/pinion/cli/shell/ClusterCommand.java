@@ -130,8 +130,8 @@ final class ClusterCommand extends CompletedCommand {
 
     /** Runs with these words. */
     void run(ShellUser user, List<String> words, Screen screen, Surroundings around) {
-        InProcessTransport transport = context.transports().get().as(user);
-        try (Services found = context.services().get();
+        try (InProcessTransport transport = context.transports().get().as(user);
+                Services found = context.services().get();
                 ClusterClient client = transport.client()) {
             Options parsed = parsed(words);
             if (parsed.flag(HELP.name())) {

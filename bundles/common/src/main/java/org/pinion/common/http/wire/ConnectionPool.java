@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionPool implements AutoCloseable {
     private static final int MAX_IDLE = 64;
 
-    private final Deque<HttpConnection> idle = new ArrayDeque<>();
-    private final Set<HttpConnection> active = new HashSet<>();
+    private final Deque<ClientConnection> idle = new ArrayDeque<>();
+    private final Set<ClientConnection> active = new HashSet<>();
     private boolean closed;
 
     public synchronized boolean isClosed() {
@@ -33,7 +33,7 @@ public final class ConnectionPool implements AutoCloseable {
     }
 
     /** Counts a new connection as in use. */
-    public synchronized void takeIn(HttpConnection connection) throws IOException {
+    public synchronized void takeIn(ClientConnection connection) throws IOException {
         if (closed) {
             connection.close();
             throw new IOException("the client was closed");
@@ -42,8 +42,8 @@ public final class ConnectionPool implements AutoCloseable {
     }
 
     /** Takes an idle connection; null if there is none. */
-    public synchronized @Nullable HttpConnection takeIdle() {
-        HttpConnection connection = idle.pollFirst();
+    public synchronized @Nullable ClientConnection takeIdle() {
+        ClientConnection connection = idle.pollFirst();
         if (connection != null) {
             active.add(connection);
         }
@@ -51,7 +51,7 @@ public final class ConnectionPool implements AutoCloseable {
     }
 
     /** Takes a connection back: kept when it can be used again. */
-    public void give(HttpConnection connection) {
+    public void give(ClientConnection connection) {
         synchronized (this) {
             active.remove(connection);
             if (!closed && connection.isReusable() && idle.size() < MAX_IDLE) {
@@ -63,7 +63,7 @@ public final class ConnectionPool implements AutoCloseable {
     }
 
     /** Closes a connection, whatever is still under way on it. */
-    public void discard(HttpConnection connection) {
+    public void discard(ClientConnection connection) {
         synchronized (this) {
             active.remove(connection);
         }
@@ -71,7 +71,7 @@ public final class ConnectionPool implements AutoCloseable {
     }
 
     public synchronized void dropIdle() {
-        idle.forEach(HttpConnection::close);
+        idle.forEach(ClientConnection::close);
         idle.clear();
     }
 
@@ -80,7 +80,7 @@ public final class ConnectionPool implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         dropIdle();
-        active.forEach(HttpConnection::close);
+        active.forEach(ClientConnection::close);
         active.clear();
     }
 }

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,7 +36,7 @@ import org.pinion.common.http.HttpNumbers;
  *
  * @spec RFC 9112
  */
-public final class HttpConnection implements AutoCloseable {
+public final class HttpConnection implements ClientConnection {
     private static final int BUFFER_BYTES = 32 << 10;
     private static final int MAX_HEAD_BYTES = 64 << 10;
 
@@ -54,6 +55,7 @@ public final class HttpConnection implements AutoCloseable {
     private boolean anyByte;
     private boolean reusable;
     private int interimStatus;
+    private String statusLine = "";
     private volatile boolean complete;
     private final boolean once;
     private final String pathPrefix;
@@ -78,15 +80,7 @@ public final class HttpConnection implements AutoCloseable {
         this.out = channel.out();
     }
 
-    /** The head of an answer and its body. Header names are in lower case. */
-    public record Answer(int status, Map<String, List<String>> headers, Body body) {
-        public String header(String name) {
-            List<String> values = headers.get(name);
-            return values == null ? "" : values.get(0);
-        }
-    }
-
-    /** Sends a head. A body follows when {@code headers} announce one. */
+    @Override
     public void send(String method, String target, Map<String, String> headers) throws IOException {
         anyByte = false;
         reusable = false;
@@ -105,39 +99,57 @@ public final class HttpConnection implements AutoCloseable {
         out.flush();
     }
 
+    /** The value of an authorization header for {@code user:password}, or for a user without a password. */
+    public static String basicAuthorization(String credentials) {
+        String pair = credentials.indexOf(':') < 0 ? credentials + ":" : credentials;
+        return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+    }
+
     private static void field(StringBuilder head, String name, String value) {
         head.append("\r\n").append(name).append(": ").append(value);
     }
 
+    @Override
     public OutputStream out() {
         return out;
     }
 
+    @Override
+    public boolean needsChunks() {
+        return true;
+    }
+
+    /** The start of the latest status line, for messages. */
+    String statusLine() {
+        return printable(statusLine);
+    }
+
+    @Override
     public String pathPrefix() {
         return pathPrefix;
     }
 
-    /** How the server is called in requests. */
+    @Override
     public String host() {
         return channel.host();
     }
 
-    /** Every later read fails after this moment of {@code System.nanoTime()}; 0 = never. */
+    @Override
     public void deadline(long nanos) {
         deadlineNanos = nanos;
     }
 
-    /** Whether a byte of the answer came: then the request may not be repeated on another connection. */
+    @Override
     public boolean anyByte() {
         return anyByte;
     }
 
-    /** Whether the next request may use this connection: the answer was read to its end. */
-    boolean isReusable() {
+    @Override
+    public boolean isReusable() {
         return reusable;
     }
 
-    /** Whether the server is known to have closed this idle connection, or has sent bytes that belong to no request. */
+    @Override
     public boolean isStale() {
         try {
             return in.available() > 0 || channel.isStale();
@@ -146,10 +158,10 @@ public final class HttpConnection implements AutoCloseable {
         }
     }
 
-    /** Reads the head of the answer; interim answers are skipped. */
-    public Answer read(String method) throws IOException {
+    @Override
+    public HttpResponse read(String method) throws IOException {
         for (int i = 0; i < MAX_INTERIM; i++) {
-            Answer answer = next(method);
+            HttpResponse answer = next(method);
             if (answer != null) {
                 return answer;
             }
@@ -161,7 +173,8 @@ public final class HttpConnection implements AutoCloseable {
      * The answer to a head with {@code Expect}; null = the server wants the body first, or said nothing for a moment. After status 102 it
      * waits for the server's decision.
      */
-    public @Nullable Answer early(String method) throws IOException {
+    @Override
+    public @Nullable HttpResponse early(String method) throws IOException {
         channel.readTimeout(PATIENCE);
         in.mark(1);
         try {
@@ -173,22 +186,26 @@ public final class HttpConnection implements AutoCloseable {
         } finally {
             channel.readTimeout(Duration.ZERO);
         }
-        Answer answer = next(method);
+        HttpResponse answer = next(method);
         return answer == null && interimStatus == PROCESSING ? next(method) : answer;
     }
 
     /** The next head; null = an interim answer. */
-    private @Nullable Answer next(String method) throws IOException {
+    private @Nullable HttpResponse next(String method) throws IOException {
         int[] left = {MAX_HEAD_BYTES};
-        String first = line(left);
-        String[] parts = first.split(" ", 3);
+        statusLine = line(left);
+        String[] parts = statusLine.split(" ", 3);
         if (parts.length < 2 || !parts[0].startsWith("HTTP/1.")) {
-            throw new IOException("server does not speak HTTP/1.1; it began with \"" + printable(first) + "\"");
+            throw new IOException("server does not speak HTTP/1.1; it began with \"" + statusLine() + "\"");
         }
         int status = (int) number(parts[1], "status", 999);
         Map<String, List<String>> headers = fields(left);
         interimStatus = status;
-        return status < 200 ? null : new Answer(status, headers, new Body(method, status, headers, parts[0]));
+        if (status < 200) {
+            return null;
+        }
+        Body body = new Body(method, status, headers, parts[0]);
+        return new HttpResponse(status, headers, body, body.trailers);
     }
 
     @Override
@@ -297,13 +314,13 @@ public final class HttpConnection implements AutoCloseable {
     }
 
     /** The body of an answer. Reading to its end makes the connection reusable. */
-    public final class Body extends InputStream {
+    private final class Body extends InputStream {
         private final boolean chunked;
         private final boolean keepAlive;
         private long left;
         private boolean ended;
         private boolean inChunks;
-        private Map<String, List<String>> trailers = Map.of();
+        private final Map<String, List<String>> trailers = new HashMap<>();
 
         Body(String method, int status, Map<String, List<String>> headers, String version) throws IOException {
             String encoding = first(headers, "transfer-encoding");
@@ -319,11 +336,6 @@ public final class HttpConnection implements AutoCloseable {
             if (none || (!chunked && left == 0)) {
                 end();
             }
-        }
-
-        /** Trailers, once the end was read. */
-        public Map<String, List<String>> trailers() {
-            return trailers;
         }
 
         @Override
@@ -380,7 +392,7 @@ public final class HttpConnection implements AutoCloseable {
                 throw new IOException("malformed chunk in the answer: \"" + printable(head) + "\"");
             }
             if (left == 0) {
-                trailers = fields(new int[] {MAX_HEAD_BYTES});
+                trailers.putAll(fields(new int[] {MAX_HEAD_BYTES}));
                 end();
             }
         }

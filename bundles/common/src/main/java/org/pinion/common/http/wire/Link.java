@@ -34,11 +34,13 @@ public interface Link {
         return Map.of();
     }
 
+    /** What the other side sends. */
     InputStream in() throws IOException;
 
+    /** What is sent to the other side, at {@code flush} at the latest. */
     OutputStream out() throws IOException;
 
-    /** Limits how long one read may block; zero means no limit. */
+    /** Limits how long one read may block before it fails with {@link java.net.SocketTimeoutException}; zero means no limit. */
     void readTimeout(Duration timeout) throws IOException;
 
     /** Whether a second request may follow the first. */
@@ -47,14 +49,14 @@ public interface Link {
     }
 
     /** Whether the server is known to have closed this idle link. Never blocks. */
-    default boolean isStale() {
+    default boolean isStale() throws IOException {
         return false;
     }
 
-    /** Closes both directions after a complete exchange. Any thread. */
+    /** Closes both directions after a complete exchange. Any thread; a blocked read or write fails. */
     void close();
 
-    /** Closes both directions in the middle of an exchange. Any thread. */
+    /** Closes both directions in the middle of an exchange. Any thread; a blocked read or write fails. */
     default void abort() {
         close();
     }

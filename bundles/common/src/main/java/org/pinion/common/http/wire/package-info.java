@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Blocking HTTP/1.1 with trailers over any byte stream, for the Java client and the Kubo connector. */
+/** The blocking HTTP/1.1 client of the programs, the Java client and the Kubo connector, with its sockets, TLS and proxies. */
 @Export(attribute = "x-internal:=true")
 @NullMarked
 package org.pinion.common.http.wire;

@@ -13,9 +13,8 @@
  */
 package org.pinion.ipfsconnector.ipfshttp;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Optional;
+import org.pinion.common.http.wire.HttpConnection;
 
 /** What the node wants to see before it lets a client in; written as Kubo's {@code API.Authorizations} writes it. */
 final class Authorization {
@@ -35,8 +34,7 @@ final class Authorization {
         }
         boolean clean = value.chars().noneMatch(c -> c < ' ' || c == 0x7f);
         if (clean && value.startsWith(BASIC) && value.indexOf(':', BASIC.length()) > BASIC.length()) {
-            byte[] pair = value.substring(BASIC.length()).getBytes(StandardCharsets.UTF_8);
-            return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
+            return Optional.of(HttpConnection.basicAuthorization(value.substring(BASIC.length())));
         }
         if (clean && value.startsWith(BEARER) && value.length() > BEARER.length()) {
             return Optional.of("Bearer " + value.substring(BEARER.length()));

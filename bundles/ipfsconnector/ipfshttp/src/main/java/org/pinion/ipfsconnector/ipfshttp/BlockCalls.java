@@ -16,7 +16,6 @@ package org.pinion.ipfsconnector.ipfshttp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,7 +51,6 @@ final class BlockCalls {
     private static final int GROUPS_UNDER_WAY = 2;
 
     private static final int MAX_BLOCK_BYTES = 8 << 20;
-    private static final String BOUNDARY = "pinion-block-boundary-6d2f8a4c0b9e";
 
     private final KuboRpc rpc;
     private final IpfsHttpSettings settings;
@@ -194,25 +192,18 @@ final class BlockCalls {
     }
 
     private Sent startImport(List<Block> group) {
-        KuboRpc.Call call = rpc.call(CarImport.COMMAND, settings.requestTimeout(), CarImport.body(group, BOUNDARY));
+        KuboRpc.Call call = rpc.call(CarImport.COMMAND, settings.requestTimeout(), CarImport.body(group));
         return new Sent(call, readResponse(call, () -> CarImport.confirm(call, group.size())), group);
     }
 
     private Sent startPut(List<Block> group) {
         Format format = Format.of(group.get(0).cid());
         Set<Multihash> missing = new HashSet<>();
-        List<byte[]> body = new ArrayList<>();
-        String delimiter = "--" + BOUNDARY;
+        MultipartBody content = new MultipartBody();
         for (Block block : group) {
             missing.add(block.cid().multihash());
-            body.add(utf8(delimiter + "\r\nAbspath-Encoded: \r\n"
-                    + "Content-Disposition: form-data; name=\"file\"; filename=\"" + block.cid() + "\"\r\n"
-                    + "Content-Type: application/octet-stream\r\n\r\n"));
-            body.add(block.data());
-            delimiter = "\r\n--" + BOUNDARY;
+            content.add(block.cid().toString(), List.of(block.data()));
         }
-        body.add(utf8(delimiter + "--\r\n"));
-        MultipartBody content = new MultipartBody(BOUNDARY, body);
         KuboRpc.Call call = rpc.call(format.command(), settings.requestTimeout(), content);
         int count = group.size();
         return new Sent(call, readResponse(call, () -> answer(call, missing, count)), List.of());
@@ -268,10 +259,6 @@ final class BlockCalls {
             throw new ClusterException(
                     ErrorCode.INTERNAL, "the IPFS node answered block/put with the key \"" + key + "\"", e);
         }
-    }
-
-    private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** A block's bytes, checked. Cancelling {@code caller} ends Kubo's search, and frees this thread. */

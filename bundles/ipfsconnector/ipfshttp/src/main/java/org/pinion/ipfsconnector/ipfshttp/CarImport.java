@@ -16,7 +16,6 @@ package org.pinion.ipfsconnector.ipfshttp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,12 +38,9 @@ final class CarImport {
     private CarImport() {}
 
     /** A multipart body that refers to the blocks' bytes without copying them. It names no root, as Kubo would announce that. */
-    static MultipartBody body(List<Block> blocks, String boundary) {
+    static MultipartBody body(List<Block> blocks) {
         List<byte[]> body = new ArrayList<>();
         ByteArrayOutputStream between = new ByteArrayOutputStream();
-        between.writeBytes(
-                ascii("--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"blocks\"\r\n"
-                        + "Content-Type: application/octet-stream\r\n\r\n"));
         try {
             new CarWriter(between, List.of()).close();
         } catch (IOException impossible) {
@@ -58,8 +54,7 @@ final class CarImport {
             body.add(block.data());
             between.reset();
         }
-        body.add(ascii("\r\n--" + boundary + "--\r\n"));
-        return new MultipartBody(boundary, body);
+        return new MultipartBody().add("blocks", body);
     }
 
     /** Reads the response, and fails unless the node says that it has stored {@code count} blocks. */
@@ -72,9 +67,5 @@ final class CarImport {
             throw new ClusterException(
                     ErrorCode.INTERNAL, "the IPFS node imported " + stored + " of " + count + " blocks");
         }
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

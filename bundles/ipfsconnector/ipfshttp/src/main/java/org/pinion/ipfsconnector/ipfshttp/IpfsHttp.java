@@ -66,7 +66,6 @@ import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.ipfsconnector.PinProgress;
 import org.pinion.spi.ipfsconnector.internal.BlockCounts;
 import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
-import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 import org.pinion.spi.ipfsconnector.internal.StoredBlock;
 import org.pinion.spi.names.DnsLinkSource;
 import org.pinion.spi.names.IpnsTransport;
@@ -226,8 +225,8 @@ public final class IpfsHttp
     }
 
     private KuboRpc open(IpfsHttpSettings settings, Optional<String> header) {
-        RpcEndpoint endpoint = RpcEndpoint.of(settings.node());
-        return new KuboRpc(new KuboConnections(endpoint, header, tls, uploads), timers, executors, () -> listeners);
+        return new KuboRpc(
+                new KuboConnections(settings.node(), header, tls, uploads), timers, executors, () -> listeners);
     }
 
     private Calls calls(IpfsHttpSettings settings, Optional<String> header, KuboRpc rpc) {

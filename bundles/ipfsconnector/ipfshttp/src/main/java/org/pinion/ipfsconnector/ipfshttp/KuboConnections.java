@@ -16,9 +16,10 @@ package org.pinion.ipfsconnector.ipfshttp;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.UnknownHostException;
+import java.net.Socket;
 import java.nio.channels.ClosedChannelException;
-import java.util.List;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -26,8 +27,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.http.ProxyVariables;
+import org.pinion.common.http.wire.ClientConnection;
 import org.pinion.common.http.wire.ConnectionPool;
 import org.pinion.common.http.wire.HttpConnection;
+import org.pinion.common.http.wire.HttpResponse;
+import org.pinion.common.http.wire.SocketConnector;
+import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.cluster.internal.Versions;
@@ -42,10 +48,13 @@ import org.slf4j.LoggerFactory;
 final class KuboConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.ipfshttp");
 
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
+
     private final ConnectionPool pool = new ConnectionPool();
+    private final Multiaddr address;
     private final RpcEndpoint endpoint;
     private final Optional<String> authorization;
-    private final @Nullable SSLContext tls;
+    private final SocketConnector sockets;
     private final Executor uploads;
 
     /**
@@ -55,10 +64,12 @@ final class KuboConnections implements AutoCloseable {
      * @param tls called only if the endpoint uses TLS
      * @param uploads sends request bodies, because Kubo may respond before it has read one
      */
-    KuboConnections(RpcEndpoint endpoint, Optional<String> authorization, Supplier<SSLContext> tls, Executor uploads) {
-        this.endpoint = endpoint;
+    KuboConnections(Multiaddr address, Optional<String> authorization, Supplier<SSLContext> tls, Executor uploads) {
+        this.address = address;
+        this.endpoint = RpcEndpoint.of(address);
         this.authorization = authorization;
-        this.tls = endpoint.secure() ? tls.get() : null;
+        this.sockets =
+                new SocketConnector(endpoint.secure(), true, endpoint.secure() ? tls.get() : null, ProxyVariables.NONE);
         this.uploads = uploads;
     }
 
@@ -78,14 +89,17 @@ final class KuboConnections implements AutoCloseable {
 
     /** One request, and the body of its response. One thread sends and reads; any thread may call {@link #end}. */
     final class Exchange extends InputStream {
-        private HttpConnection.@Nullable Body body;
+        private @Nullable HttpResponse response;
         private long receivedBytes;
         private volatile boolean uploading;
         private volatile boolean complete;
         private volatile @Nullable String endReason;
 
         /** Guarded by this, and null again once another exchange may have it. */
-        private @Nullable HttpConnection connection;
+        private @Nullable ClientConnection connection;
+
+        /** The socket of a running attempt to connect. Guarded by this. */
+        private @Nullable Socket connecting;
 
         /**
          * Sends the request and returns the status of the response.
@@ -94,7 +108,7 @@ final class KuboConnections implements AutoCloseable {
          * @throws ConnectException if nothing was sent because there is no connection
          */
         int post(String target, Map<String, String> headers, @Nullable MultipartBody content) throws IOException {
-            HttpConnection open = connect();
+            ClientConnection open = connect();
             headers.put("User-Agent", Versions.AGENT);
             authorization.ifPresent(value -> headers.put("Authorization", value));
             headers.put("Content-Length", content == null ? "0" : Long.toString(content.length()));
@@ -105,43 +119,50 @@ final class KuboConnections implements AutoCloseable {
             if (content != null) {
                 upload(open, content);
             }
-            HttpConnection.Answer response = open.read("POST");
-            body = response.body();
+            response = open.read("POST");
             return response.status();
         }
 
-        private HttpConnection connect() throws IOException {
-            for (HttpConnection idle = pool.takeIdle(); idle != null; idle = pool.takeIdle()) {
+        private ClientConnection connect() throws IOException {
+            for (ClientConnection idle = pool.takeIdle(); idle != null; idle = pool.takeIdle()) {
                 if (!idle.isStale()) {
                     hold(idle);
                     return idle;
                 }
                 pool.discard(idle);
             }
-            KuboLink link = new KuboLink(endpoint);
-            HttpConnection fresh = new HttpConnection(link);
-            pool.takeIn(fresh);
-            hold(fresh);
+            ClientConnection fresh;
             try {
-                link.connect(tls);
+                fresh = new HttpConnection(sockets.open(address, CONNECT_TIMEOUT, this::newSocket));
             } catch (IOException e) {
-                ConnectException failure = new ConnectException(
-                        (e instanceof UnknownHostException ? "unknown host " : "") + e.getMessage());
+                ConnectException failure = new ConnectException(e.getMessage());
                 failure.initCause(e);
                 throw failure;
             }
+            pool.takeIn(fresh);
+            hold(fresh);
             return fresh;
         }
 
-        private synchronized void hold(HttpConnection taken) throws IOException {
+        /** That of a channel, so that an interrupt ends a connect, read or write. */
+        private synchronized Socket newSocket() throws IOException {
+            if (endReason != null) {
+                throw new ClosedChannelException();
+            }
+            connecting = SocketChannel.open().socket();
+            return connecting;
+        }
+
+        private synchronized void hold(ClientConnection taken) throws IOException {
             if (endReason != null) {
                 pool.discard(taken);
                 throw new ClosedChannelException();
             }
+            connecting = null;
             connection = taken;
         }
 
-        private void upload(HttpConnection open, MultipartBody content) {
+        private void upload(ClientConnection open, MultipartBody content) {
             uploading = true;
             try {
                 uploads.execute(() -> {
@@ -167,11 +188,11 @@ final class KuboConnections implements AutoCloseable {
 
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
-            if (body == null) {
+            if (response == null) {
                 throw new IOException("there is no response");
             }
             try {
-                int read = body.read(target, offset, length);
+                int read = response.body().read(target, offset, length);
                 if (read < 0) {
                     complete = true;
                 } else {
@@ -186,8 +207,7 @@ final class KuboConnections implements AutoCloseable {
 
         /** Returns a trailer by its lower-case name, or an empty text. The body must have been read to its end. */
         String trailer(String name) {
-            List<String> values = body == null ? null : body.trailers().get(name);
-            return values == null ? "" : values.get(0);
+            return response == null ? "" : response.trailer(name);
         }
 
         long receivedBytes() {
@@ -197,12 +217,18 @@ final class KuboConnections implements AutoCloseable {
         /** Frees the connection. An incomplete exchange closes it, which cancels the command at Kubo and fails the reader with {@code reason}. */
         synchronized void end(String reason) {
             endReason = reason;
-            HttpConnection held = connection;
+            ClientConnection held = connection;
             connection = null;
             if (held != null && complete && !uploading) {
                 pool.give(held);
             } else if (held != null) {
                 pool.discard(held);
+            } else if (connecting != null) {
+                try {
+                    connecting.close();
+                } catch (IOException e) {
+                    LOG.debug("closing a connection to {}: {}", endpoint, e.toString());
+                }
             }
         }
     }

@@ -16,30 +16,51 @@ package org.pinion.ipfsconnector.ipfshttp;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
-/**
- * An encoded {@code multipart/form-data} request body.
- *
- * @param boundary the delimiter of its parts
- * @param pieces its bytes in order, including the delimiters; the arrays are not copied
- */
-record MultipartBody(String boundary, List<byte[]> pieces) {
+/** A {@code multipart/form-data} request body with at least one file. */
+final class MultipartBody {
     private static final int BUFFER_BYTES = 16 << 10;
+
+    /** Java keeps a direct buffer for each thread that is as large as the thread's largest write. */
+    private static final int MAX_WRITE_BYTES = 128 << 10;
+
+    private final String boundary = UUID.randomUUID().toString();
+    private final byte[] end = ascii("\r\n--" + boundary + "--\r\n");
+    private final List<byte[]> pieces = new ArrayList<>();
+
+    /** Adds a file whose name needs no escaping. The arrays of its content are not copied. */
+    MultipartBody add(String name, List<byte[]> content) {
+        pieces.add(ascii((pieces.isEmpty() ? "--" : "\r\n--") + boundary
+                + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"" + name
+                + "\"\r\nContent-Type: application/octet-stream\r\n\r\n"));
+        pieces.addAll(content);
+        return this;
+    }
 
     String contentType() {
         return "multipart/form-data; boundary=" + boundary;
     }
 
     long length() {
-        return pieces.stream().mapToLong(piece -> piece.length).sum();
+        return pieces.stream().mapToLong(piece -> piece.length).sum() + end.length;
     }
 
     void writeTo(OutputStream target) throws IOException {
         OutputStream out = new BufferedOutputStream(target, BUFFER_BYTES);
         for (byte[] piece : pieces) {
-            out.write(piece);
+            for (int done = 0; done < piece.length; done += MAX_WRITE_BYTES) {
+                out.write(piece, done, Math.min(piece.length - done, MAX_WRITE_BYTES));
+            }
         }
+        out.write(end);
         out.flush();
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

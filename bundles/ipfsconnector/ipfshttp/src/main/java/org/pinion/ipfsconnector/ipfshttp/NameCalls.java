@@ -13,13 +13,11 @@
  */
 package org.pinion.ipfsconnector.ipfshttp;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
-import java.util.UUID;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -94,15 +92,7 @@ final class NameCalls {
     }
 
     private void put(IpnsRecord record, boolean allowOffline) {
-        String boundary = UUID.randomUUID().toString();
-        MultipartBody body = new MultipartBody(
-                boundary,
-                List.of(
-                        ascii("--" + boundary
-                                + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"record\"\r\n"
-                                + "Content-Type: application/octet-stream\r\n\r\n"),
-                        record.bytes(),
-                        ascii("\r\n--" + boundary + "--\r\n")));
+        MultipartBody body = new MultipartBody().add("record", List.of(record.bytes()));
         String command = KuboRpc.command(
                 "routing/put", "arg", key(record.name()), "allow-offline", String.valueOf(allowOffline));
         try (KuboRpc.Call call = rpc.call(command, TIMEOUT, body)) {
@@ -124,9 +114,5 @@ final class NameCalls {
 
     private static String key(PeerId name) {
         return IpnsNames.path(name).toString();
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

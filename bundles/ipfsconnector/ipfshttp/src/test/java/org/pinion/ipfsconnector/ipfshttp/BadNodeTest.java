@@ -178,6 +178,19 @@ class BadNodeTest {
     }
 
     @Test
+    void theTimeoutOfACallEndsItsHandshake() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            section.put("node.multiaddress", "/ip4/127.0.0.1/tcp/" + server.getLocalPort() + "/https");
+            section.put("unpin.timeout", "100ms");
+            restart();
+
+            // Without the abort, only the connect timeout of 15 s would end it.
+            assertThatThrownBy(() -> ipfs.unpin(Cid.parse(CID)).get(10, TimeUnit.SECONDS))
+                    .hasMessageContaining("did not answer pin/rm");
+        }
+    }
+
+    @Test
     void stoppingEndsAPinThatWaitsForTheNode() throws InterruptedException {
         kubo.error(LS, "path '" + CID + "' is not pinned");
         kubo.on(ADD, new Answer(200, List.of(), "", false));

@@ -18,7 +18,6 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * One direction of a connection. Writing never blocks; backpressure comes from the future that a writer awaits before its next
@@ -39,7 +39,8 @@ final class BytePipe extends InputStream {
     private final Deque<ByteBuffer> queued = new ArrayDeque<>();
     private final List<CompletableFuture<Void>> writers = new ArrayList<>();
     private long queuedBytes;
-    private long timeoutNanos = Long.MAX_VALUE;
+    private long deadlineNanos;
+    private boolean written;
     private boolean ended;
     private boolean closed;
 
@@ -56,8 +57,9 @@ final class BytePipe extends InputStream {
         if (bytes.length > 0) {
             queued.add(ByteBuffer.wrap(bytes));
             queuedBytes += bytes.length;
-            notifyAll();
         }
+        written = true;
+        notifyAll();
         if (queuedBytes <= BUFFER_BYTES) {
             return CompletableFuture.completedFuture(null);
         }
@@ -72,9 +74,14 @@ final class BytePipe extends InputStream {
         notifyAll();
     }
 
-    /** Limits how long one read blocks; zero means no limit. */
-    synchronized void readTimeout(Duration timeout) {
-        timeoutNanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
+    /** The reader's waits fail after this moment of {@code System.nanoTime()}; 0 = never. */
+    synchronized void deadline(long nanos) {
+        deadlineNanos = nanos;
+    }
+
+    /** Waits for the first write, which may be empty, or for the end. */
+    void awaitWrite() throws IOException {
+        await(() -> written);
     }
 
     @Override
@@ -90,10 +97,9 @@ final class BytePipe extends InputStream {
         return size;
     }
 
-    private synchronized int take(byte[] target, int offset, int length) throws IOException {
-        long start = System.nanoTime();
-        while (queued.isEmpty() && !ended && !closed) {
-            long leftNanos = timeoutNanos - (System.nanoTime() - start);
+    private synchronized void await(BooleanSupplier condition) throws IOException {
+        while (!condition.getAsBoolean() && !ended && !closed) {
+            long leftNanos = deadlineNanos == 0 ? Long.MAX_VALUE : deadlineNanos - System.nanoTime();
             if (leftNanos <= 0) {
                 throw new SocketTimeoutException("Read timed out");
             }
@@ -107,6 +113,10 @@ final class BytePipe extends InputStream {
         if (closed) {
             throw gone();
         }
+    }
+
+    private synchronized int take(byte[] target, int offset, int length) throws IOException {
+        await(() -> !queued.isEmpty());
         ByteBuffer first = queued.peek();
         if (first == null) {
             return -1;
@@ -120,9 +130,8 @@ final class BytePipe extends InputStream {
         return size;
     }
 
-    /** Drops the queued bytes, and fails a blocked read and all writes. */
-    @Override
-    public void close() {
+    /** Drops the queued bytes, and fails a blocked read and all writes. {@link #close} does not, because parsers close their input. */
+    void abort() {
         synchronized (this) {
             closed = true;
             queued.clear();

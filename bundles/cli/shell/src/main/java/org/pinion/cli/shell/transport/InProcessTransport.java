@@ -15,13 +15,13 @@ package org.pinion.cli.shell.transport;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import org.pinion.client.ClientSettings;
 import org.pinion.client.ClusterClient;
-import org.pinion.client.Transport;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -30,7 +30,7 @@ import org.pinion.spi.endpoint.internal.EndpointRegistry;
 import org.pinion.spi.part.Part;
 
 /** Carries the requests of one client to the endpoints of this peer. Any thread. */
-public final class InProcessTransport implements Transport {
+public final class InProcessTransport implements AutoCloseable {
     /** A client needs an address; this one is never dialed. */
     private static final Multiaddr ADDRESS = Multiaddr.parse("/unix/in-process");
 
@@ -62,35 +62,30 @@ public final class InProcessTransport implements Transport {
         return new InProcessTransport(endpoints, audit, workers, other);
     }
 
-    /** A client on this transport. Closing it cancels its requests and uploads. */
+    /** A client on this transport. Closing it cancels its requests. */
     public ClusterClient client() {
-        return new ClusterClient(ClientSettings.of(ADDRESS).withTransport(this));
+        return client(Duration.ZERO);
     }
 
     /** A client whose requests fail after a timeout. */
     public ClusterClient client(Duration timeout) {
-        return new ClusterClient(ClientSettings.of(ADDRESS).withTransport(this).withTimeout(timeout));
+        return new ClusterClient(
+                ClientSettings.of(ADDRESS).withTimeout(timeout), () -> new InProcessCall(user, workers, this::start));
     }
 
-    /** Runs an upload of the client, and interrupts it if it still waits for its source when the client is closed. */
+    /** Runs an upload of the client, and interrupts it if it still waits for its source when this transport is closed. */
     public void upload(Runnable sender) {
         FutureTask<Boolean> task = new FutureTask<>(sender, true);
         uploads.add(task);
         execute(task);
     }
 
-    @Override
-    public boolean takes(Multiaddr address) {
-        return true;
-    }
-
     /**
-     * Opens a channel for one request. Waits, as for any component, while the endpoints are being replaced.
+     * Starts the handler of a request. Waits, as for any component, while the endpoints are being replaced.
      *
      * @throws ClusterException {@code UNAVAILABLE} if their bundle is not active, or too many requests are running
      */
-    @Override
-    public Channel open(Multiaddr address, Duration timeout) {
+    private void start(PipedExchange exchange) {
         EndpointRegistry registry;
         try {
             registry = endpoints.get();
@@ -101,9 +96,15 @@ public final class InProcessTransport implements Transport {
                             + " bundle:list shows its state, and bundle:start or feature:install pinion-api-restapi brings it back",
                     e);
         }
-        InProcessChannel channel = new InProcessChannel(workers);
-        execute(() -> channel.serve(registry, audit, user));
-        return channel;
+        // The stage also captures what dispatch throws.
+        execute(() -> CompletableFuture.completedStage(exchange)
+                .thenCompose(registry::dispatch)
+                .whenComplete((none, failure) -> exchange.finish(failure, () -> {
+                    AuditLog log = audit.now();
+                    if (log != null) {
+                        RequestAudit.record(log, user, registry.endpoints(), exchange);
+                    }
+                })));
     }
 
     private void execute(Runnable task) {

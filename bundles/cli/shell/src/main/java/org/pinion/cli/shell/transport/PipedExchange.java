@@ -18,33 +18,37 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.http.wire.HttpResponse;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.Exchange;
 
 /**
- * An endpoint's side of an in-process request. The response goes into a pipe with chunked coding. Only the status, the body and
+ * An endpoint's side of an in-process request. The response goes into a pipe. Only the status, the body and
  * the error trailer are passed on; without the other headers, the client cannot be redirected to a socket.
  */
 final class PipedExchange implements Exchange {
-    private static final String STREAM_ERROR = "X-Stream-Error";
+    private static final String STREAM_ERROR = "x-stream-error";
     private static final int NO_CONTENT = 204;
     private static final int BAD_REQUEST = 400;
     private static final int READ_BYTES = 64 << 10;
-    private static final int MAX_ERROR_CHARS = 8192;
 
     private final Caller caller;
     private final Request request;
-    private final InputStream body;
+    private final BytePipe body;
     private final BytePipe response;
     private final Executor workers;
     private final CompletionStage<Void> abandoned;
+    private final Map<String, List<String>> trailers = new ConcurrentHashMap<>();
     private int status = 200;
     private String error = "";
     private String errorBody = "";
@@ -65,7 +69,7 @@ final class PipedExchange implements Exchange {
     PipedExchange(
             Caller caller,
             Request request,
-            InputStream body,
+            BytePipe body,
             BytePipe response,
             Executor workers,
             CompletionStage<Void> abandoned) {
@@ -90,6 +94,11 @@ final class PipedExchange implements Exchange {
     @Override
     public synchronized void auditTarget(String target) {
         auditTarget = target;
+    }
+
+    /** The response as the client sees it, once there has been a write or the end. */
+    synchronized HttpResponse response() {
+        return new HttpResponse(status, Map.of(), response, trailers);
     }
 
     synchronized Ending ending() {
@@ -151,16 +160,10 @@ final class PipedExchange implements Exchange {
         if (status >= BAD_REQUEST && errorBody.isEmpty()) {
             errorBody = StandardCharsets.UTF_8.decode(data.duplicate()).toString();
         }
-        // a chunk of size zero would end the response
-        if (size == 0) {
-            return response.write(bytes(commit()));
-        }
-        byte[] head = bytes(commit() + Integer.toHexString(size) + "\r\n");
-        return response.write(ByteBuffer.allocate(head.length + size + 2)
-                .put(head)
-                .put(data)
-                .put(bytes("\r\n"))
-                .array());
+        byte[] bytes = new byte[size];
+        data.get(bytes);
+        committed = true;
+        return response.write(bytes);
     }
 
     @Override
@@ -193,25 +196,13 @@ final class PipedExchange implements Exchange {
             error = String.valueOf(cause.getMessage());
             if (!committed) {
                 status = cause.httpStatus();
-                var unused = write(ByteBuffer.wrap(bytes(error)));
+                var unused = write(StandardCharsets.UTF_8.encode(error));
             }
         }
         beforeEnd.run();
-        String trailer =
-                error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)).replaceAll("[\r\n]+", " ");
-        String end = status == NO_CONTENT ? "" : "0\r\n" + STREAM_ERROR + ": " + trailer + "\r\n\r\n";
-        var unused = response.write(bytes(commit() + end));
-        response.end();
-    }
-
-    /** The head of the response at the first call, and nothing afterwards. */
-    private String commit() {
-        String head = committed ? "" : "HTTP/1.1 " + status + " \r\nTransfer-Encoding: chunked\r\n\r\n";
         committed = true;
-        return head;
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        trailers.put(STREAM_ERROR, List.of(error.replaceAll("[\r\n]+", " ")));
+        response.end();
+        body.abort();
     }
 }

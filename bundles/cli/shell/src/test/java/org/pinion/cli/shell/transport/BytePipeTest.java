@@ -28,7 +28,7 @@ class BytePipeTest {
         CompletableFuture<Void> write = pipe.write(new byte[1 << 20]);
         assertThat(write).isNotDone();
 
-        pipe.close();
+        pipe.abort();
 
         assertThat(write).isCompletedExceptionally();
         assertThat(queuedTasks).isEmpty();

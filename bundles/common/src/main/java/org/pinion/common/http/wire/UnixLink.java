@@ -11,10 +11,11 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.client.http;
+package org.pinion.common.http.wire;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
@@ -25,7 +26,6 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import org.pinion.common.http.wire.Link;
 
 /** A unix socket. The JDK's know no timeouts, so reads and writes wait on selectors. */
 final class UnixLink implements Link {
@@ -52,6 +52,9 @@ final class UnixLink implements Link {
         try {
             int ready = selector.select(millis);
             selector.selectedKeys().clear();
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException("interrupted");
+            }
             return ready;
         } catch (ClosedSelectorException e) {
             throw new AsynchronousCloseException();
@@ -105,6 +108,11 @@ final class UnixLink implements Link {
     @Override
     public void readTimeout(Duration timeout) {
         timeoutMillis = timeout.isZero() ? 0 : Math.max(1, timeout.toMillis());
+    }
+
+    @Override
+    public boolean isStale() throws IOException {
+        return channel.read(ByteBuffer.allocate(1)) != 0;
     }
 
     @Override

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.client.http;
+package org.pinion.common.http.wire;
 
 import java.net.Socket;
 import java.security.cert.X509Certificate;

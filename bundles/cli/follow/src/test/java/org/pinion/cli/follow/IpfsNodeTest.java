@@ -25,12 +25,14 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.client.ExternalApi;
 
-class SocketCallTest {
+class IpfsNodeTest {
     @TempDir
     Path folder;
 
@@ -57,6 +59,13 @@ class SocketCallTest {
         });
     }
 
+    private static boolean unpin(Path socket, Duration timeout) throws IOException {
+        IpfsNode node = new IpfsNode("/unix" + socket);
+        try (ExternalApi client = node.client(timeout)) {
+            return node.unpin(client, "bafy");
+        }
+    }
+
     private static String text(ByteBuffer in) {
         return new String(in.array(), 0, in.position(), StandardCharsets.UTF_8);
     }
@@ -69,31 +78,31 @@ class SocketCallTest {
     void aNodeAtASocketLetsGoOfAPin() throws IOException {
         Path socket = folder.resolve("ipfs");
         CompletableFuture<String> asked = serve(socket, http(200, "{\"Pins\":[\"bafy\"]}"));
-        assertThat(new IpfsNode("/unix" + socket).unpin("bafy")).isTrue();
-        assertThat(asked.join()).startsWith("POST /api/v0/pin/rm?arg=bafy HTTP/1.0\r\n");
+        assertThat(unpin(socket, Duration.ofMinutes(1))).isTrue();
+        assertThat(asked.join()).startsWith("POST /api/v0/pin/rm?arg=bafy HTTP/1.1\r\n");
     }
 
     @Test
     void whatItHasNotPinnedIsNoFailureAndAllElseIs() throws IOException {
         Path one = folder.resolve("one");
-        serve(one, http(500, "{\"Message\":\"not pinned or pinned indirectly\"}"));
-        assertThat(new IpfsNode("/unix" + one).unpin("bafy")).isFalse();
+        var unused = serve(one, http(500, "{\"Message\":\"not pinned or pinned indirectly\"}"));
+        assertThat(unpin(one, Duration.ofMinutes(1))).isFalse();
         Path two = folder.resolve("two");
-        serve(two, http(403, "no"));
-        assertThatThrownBy(() -> new IpfsNode("/unix" + two).unpin("bafy"))
+        unused = serve(two, http(403, "no"));
+        assertThatThrownBy(() -> unpin(two, Duration.ofMinutes(1)))
                 .isInstanceOf(CommandFailed.class)
                 .hasMessageContaining("answered 403 no");
         Path three = folder.resolve("three");
-        serve(three, "220 mail\r\n\r\n");
-        assertThatThrownBy(() -> new IpfsNode("/unix" + three).unpin("bafy"))
-                .hasMessageContaining("does not speak HTTP");
+        unused = serve(three, "220 mail\r\n\r\n");
+        assertThatThrownBy(() -> unpin(three, Duration.ofMinutes(1))).hasMessageContaining("does not speak HTTP");
     }
 
     @Test
     void nobodyWaitsForEver() throws IOException {
         Path socket = folder.resolve("silent");
-        serve(socket, "");
-        assertThatThrownBy(() -> SocketCall.post(socket.toString(), "/", 50))
-                .isInstanceOf(SocketTimeoutException.class);
+        var unused = serve(socket, "");
+        assertThatThrownBy(() -> unpin(socket, Duration.ofMillis(50)))
+                .hasMessageContaining("did not answer")
+                .hasCauseInstanceOf(SocketTimeoutException.class);
     }
 }

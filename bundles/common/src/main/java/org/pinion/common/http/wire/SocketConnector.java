@@ -11,15 +11,14 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.client.http;
+package org.pinion.common.http.wire;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
@@ -32,27 +31,27 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
-import org.pinion.common.http.wire.Link;
+import org.pinion.common.http.ProxyServer;
+import org.pinion.common.http.ProxyVariables;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.tls.SystemTrust;
 
 /** TCP, with and without TLS, and unix sockets. A name stands for all its addresses, which are tried in order. */
 public final class SocketConnector {
+    /** The end of the message of a failure to connect to a server without TLS. */
+    public static final String NO_TLS = "the server does not speak TLS; leave https out";
+
     private static final List<String> HOSTS = List.of("ip4", "ip6", "dns4", "dns6", "dns");
 
     private final boolean https;
     private final boolean checkCertificate;
     private final @Nullable SSLContext tls;
-    private final ProxyRules proxies;
+    private final ProxyVariables proxies;
 
-    /** Chooses the proxy for a connection. */
-    public interface ProxyRules {
-        /**
-         * Returns the proxy, or nothing for a direct connection.
-         *
-         * @throws IllegalArgumentException if the configured proxy is malformed
-         */
-        Optional<ProxyServer> of(boolean secure, String host, int port);
+    /** Makes the socket of each attempt to connect. That of a channel can be interrupted, and notices when it is stale. */
+    public interface Sockets {
+        /** Returns a socket that is not connected. */
+        Socket create() throws IOException;
     }
 
     /**
@@ -62,7 +61,7 @@ public final class SocketConnector {
      * @param checkCertificate whether the server's certificate is verified
      * @param tls keys and trusted certificates; null for those that Java and the system trust
      */
-    public SocketConnector(boolean https, boolean checkCertificate, @Nullable SSLContext tls, ProxyRules proxies) {
+    public SocketConnector(boolean https, boolean checkCertificate, @Nullable SSLContext tls, ProxyVariables proxies) {
         this.https = https;
         this.checkCertificate = checkCertificate;
         this.tls = tls;
@@ -71,26 +70,30 @@ public final class SocketConnector {
 
     /** Connects, and blocks until the connection is established or the timeout expires. */
     public Link open(Multiaddr address, Duration timeout) throws IOException {
-        Optional<String> unix = address.value("unix");
-        return unix.isPresent() ? new UnixLink(unix.get()) : tcp(address, timeout);
+        return open(address, timeout, Socket::new);
     }
 
-    private Link tcp(Multiaddr address, Duration timeout) throws IOException {
+    /** Connects with sockets that the caller makes, and may close to cancel the attempt. */
+    public Link open(Multiaddr address, Duration timeout, Sockets sockets) throws IOException {
+        Optional<String> unix = address.value("unix");
+        if (unix.isPresent()) {
+            return new UnixLink(unix.get());
+        }
         String host = host(address);
         int port = Integer.parseInt(address.value("tcp")
                 .orElseThrow(() -> new IOException("address has neither a TCP port nor a unix path")));
-        Optional<ProxyServer> proxy = proxy(host, port);
+        Optional<ProxyServer> proxy = proxies.select(https, host, port);
         if (proxy.isPresent()) {
-            return through(proxy.get(), host, port, timeout);
+            return through(proxy.get(), host, port, timeout, sockets);
         }
         IOException last = null;
         for (InetAddress target : resolve(address, host)) {
-            Socket socket = new Socket();
+            Socket socket = sockets.create();
             try {
                 socket.setTcpNoDelay(true);
                 socket.connect(new InetSocketAddress(target, port), (int) timeout.toMillis());
                 Socket used = https ? secure(socket, host, port, timeout) : socket;
-                return new Tcp(used, header(host, port), "", Map.of());
+                return new TcpLink(socket, used, header(host, port), "", Map.of());
             } catch (IOException | RuntimeException e) {
                 socket.close();
                 last = e instanceof IOException io ? io : new IOException(e);
@@ -108,38 +111,42 @@ public final class SocketConnector {
         return port == (https ? 443 : 80) ? name(host, port).replaceFirst(":[0-9]+$", "") : name(host, port);
     }
 
-    private Optional<ProxyServer> proxy(String host, int port) throws IOException {
+    /** A proxy gets requests of plain HTTP as they are, and only carries the bytes of TLS. */
+    private Link through(ProxyServer proxy, String host, int port, Duration timeout, Sockets sockets)
+            throws IOException {
+        InetSocketAddress at = new InetSocketAddress(proxy.host(), proxy.port());
+        Map<String, String> credentials = proxy.user().isEmpty()
+                ? Map.of()
+                : Map.of("Proxy-Authorization", HttpConnection.basicAuthorization(proxy.user()));
+        boolean socks = proxy.scheme().equals("socks5");
+        Socket socket = socks ? new Socket(new Proxy(Proxy.Type.SOCKS, at)) : sockets.create();
         try {
-            return proxies.of(https, host, port);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
+            // A SOCKS proxy looks the name up.
+            socket.connect(socks ? InetSocketAddress.createUnresolved(host, port) : at, (int) timeout.toMillis());
+            socket.setTcpNoDelay(true);
+            Socket top = proxy.scheme().equals("https") ? secure(socket, proxy.host(), proxy.port(), timeout) : socket;
+            if (!socks && !https) {
+                return new TcpLink(socket, top, header(host, port), "http://" + name(host, port), credentials);
+            }
+            if (!socks) {
+                tunnel(new TcpLink(socket, top, name(host, port), "", credentials), proxy, timeout);
+            }
+            return new TcpLink(
+                    socket, https ? secure(top, host, port, timeout) : top, header(host, port), "", Map.of());
+        } catch (IOException | RuntimeException e) {
+            socket.close();
+            throw new IOException("by the proxy " + name(proxy.host(), proxy.port()) + ": " + e.getMessage(), e);
         }
     }
 
-    /** A proxy gets requests of plain HTTP as they are, and only carries the bytes of TLS. */
-    private Link through(ProxyServer proxy, String host, int port, Duration timeout) throws IOException {
-        int millis = (int) timeout.toMillis();
-        Socket socket = proxy.scheme().equals("socks5") ? ProxyTunnel.socks(proxy, host, port, millis) : new Socket();
-        try {
-            socket.setTcpNoDelay(true);
-            String name = name(host, port);
-            if (!socket.isConnected()) {
-                socket.connect(new InetSocketAddress(proxy.host(), proxy.port()), millis);
-                if (proxy.scheme().equals("https")) {
-                    socket = secure(socket, proxy.host(), proxy.port(), timeout);
-                }
-                if (!https) {
-                    return new Tcp(socket, header(host, port), "http://" + name, ProxyTunnel.headers(proxy));
-                }
-                ProxyTunnel.connect(socket, proxy, name, millis);
-            }
-            return new Tcp(https ? secure(socket, host, port, timeout) : socket, header(host, port), "", Map.of());
-        } catch (IOException e) {
-            socket.close();
-            throw new IOException("by the proxy " + proxy.host() + ":" + proxy.port() + ": " + e.getMessage(), e);
-        } catch (RuntimeException e) {
-            socket.close();
-            throw e;
+    /** The server sends nothing before the client's TLS hello, so the connection's buffer takes none of its bytes. */
+    private static void tunnel(Link link, ProxyServer server, Duration timeout) throws IOException {
+        HttpConnection proxy = new HttpConnection(link);
+        link.readTimeout(timeout);
+        proxy.send("CONNECT", link.host(), Map.of());
+        if (proxy.read("CONNECT").status() > 299) {
+            throw new IOException("the proxy " + name(server.host(), server.port()) + " does not connect to "
+                    + link.host() + "; it answered \"" + proxy.statusLine() + "\"");
         }
     }
 
@@ -188,7 +195,7 @@ public final class SocketConnector {
 
     private static String reason(String text) {
         if (text.contains("Unsupported or unrecognized SSL message")) {
-            return "the server does not speak TLS; leave https out, or add force-http to basic-auth";
+            return NO_TLS;
         }
         return text.contains("unable to find valid certification path")
                 ? "TLS failed: neither Java nor this system trusts who signed the server's certificate; SSL_CERT_FILE can"
@@ -209,59 +216,6 @@ public final class SocketConnector {
             return context;
         } catch (GeneralSecurityException e) {
             throw new IOException("TLS is not available: " + e.getMessage(), e);
-        }
-    }
-
-    private static final class Tcp implements Link {
-        private final Socket socket;
-        private final String host;
-        private final String base;
-        private final Map<String, String> headers;
-
-        Tcp(Socket socket, String host, String base, Map<String, String> headers) {
-            this.socket = socket;
-            this.host = host;
-            this.base = base;
-            this.headers = headers;
-        }
-
-        @Override
-        public String base() {
-            return base;
-        }
-
-        @Override
-        public Map<String, String> headers() {
-            return headers;
-        }
-
-        @Override
-        public String host() {
-            return host;
-        }
-
-        @Override
-        public InputStream in() throws IOException {
-            return socket.getInputStream();
-        }
-
-        @Override
-        public OutputStream out() throws IOException {
-            return socket.getOutputStream();
-        }
-
-        @Override
-        public void readTimeout(Duration timeout) throws IOException {
-            socket.setSoTimeout(timeout.isZero() ? 0 : (int) Math.max(1, timeout.toMillis()));
-        }
-
-        @Override
-        public void close() {
-            try {
-                socket.close();
-            } catch (IOException e) {
-                return; // nothing is lost: the connection is given up
-            }
         }
     }
 }

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.client.http;
+package org.pinion.common.http;
 
 /**
  * An HTTP or SOCKS proxy.
@@ -21,4 +21,9 @@ package org.pinion.client.http;
  * @param port its TCP port
  * @param user {@code user:password}; empty if the proxy needs no credentials
  */
-public record ProxyServer(String scheme, String host, int port, String user) {}
+public record ProxyServer(String scheme, String host, int port, String user) {
+    /** The host as it stands in a URL. */
+    public String urlHost() {
+        return host.indexOf(':') < 0 ? host : "[" + host + "]";
+    }
+}
